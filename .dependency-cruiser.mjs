@@ -104,7 +104,7 @@ const rules = [
   {
     name: 'wasm-imports-only-errors-clock-and-paths',
     from: { path: '^wasm/', pathNot: TEST_CODE },
-    to: { path: '^runtime/', pathNot: '^runtime/(errors|clock|built|build-identity|v8-flags)\\.ts$' },
+    to: { path: '^runtime/', pathNot: '^runtime/(errors|clock|built|build-identity)\\.ts$' },
   },
   {
     name: 'core-does-no-io',

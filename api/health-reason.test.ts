@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { hasReason, parseReason, renderReason } from './health-reason.ts';
 
-test('a rendered reason parses to the same data, whatever its detail says', () => {
+test('a rendered reason parses to the same data, whatever its detail says', async () => {
   const fragment = fc.constantFrom(':', ': ', ' ', '\n', 'signer: ', 'NO_QUORUM', 'é');
   const reason = fc.record({
     part: fc.oneof(fc.constantFrom('route', 'clock', 'halt'), fc.stringMatching(/^[a-z][a-z0-9_-]*$/)),
     code: fc.oneof(fc.constantFrom('NO_BLOCK_FOR', 'RESTING'), fc.stringMatching(/^[A-Z0-9_]+$/)),
     detail: fc.array(fc.oneof(fragment, fc.string())).map((fragments) => fragments.join('')),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(reason, (one) => assert.deepEqual(parseReason(renderReason(one)), { ...one })),
-    { seed: Number(process.env.SEED ?? 1), numRuns: 1_000 },
+    { numRuns: 1_000 },
   );
 });
 

@@ -16,7 +16,10 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
     () => import('./state/main.ts'),
   ],
   sql: ['time of the obvious SQL queries on a long chain, and the cost of their rows', () => import('./sql/main.ts')],
-  actors: ['CPU time of a call to an actor, compared with piscina and comlink', () => import('./actors/main.ts')],
+  actors: [
+    'CPU time of a call to an actor, compared with piscina, tinypool and comlink',
+    () => import('./actors/main.ts'),
+  ],
   endurance: ['growth of each actor, table and file in an hour of mixed load', () => import('./endurance/main.ts')],
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays/main.ts')],
   gateway: ['CPU time, memory and start of `gateway local`, compared with nginx', () => import('./gateway/main.ts')],

@@ -2,21 +2,17 @@
 
 const { fail } = require('./fail.js');
 
-const SUPPORTED = require('../package.json').engines.node;
-
-/** Evaluates one alternative of `engines.node`: `^major.minor.0` or `>=major.minor.0`. */
-function satisfies(version, range) {
-  const [major, minor] = version.split('.').map(Number);
-  const [leastMajor, leastMinor] = range.match(/\d+/g).map(Number);
-  return major === leastMajor ? minor >= leastMinor : major > leastMajor && range.startsWith('>=');
-}
+/** `engines.node` has the form `>=major.minor.0`. */
+const [LEAST_MAJOR, LEAST_MINOR] = require('../package.json').engines.node.match(/\d+/g).map(Number);
 
 /** Exits with NODE_VERSION_UNSUPPORTED unless `engines.node` admits the running Node.js. */
 exports.requireSupportedNode = () => {
   const version = process.versions.node;
-  if (SUPPORTED.split(' || ').some((range) => satisfies(version, range))) return;
+  const [major, minor] = version.split('.').map(Number);
+  if (major > LEAST_MAJOR || (major === LEAST_MAJOR && minor >= LEAST_MINOR)) return;
   fail(
     'NODE_VERSION_UNSUPPORTED',
-    `Potoroo needs Node.js ${SUPPORTED}, but ${process.execPath} is ${version}. Install a current LTS release.`,
+    `Potoroo needs Node.js ${LEAST_MAJOR}.${LEAST_MINOR} or later, but ${process.execPath} is ${version}. ` +
+      `Install the latest Node.js ${LEAST_MAJOR} from https://nodejs.org.`,
   );
 };

@@ -11,6 +11,7 @@ import { BIN, potoroo, runProgram } from '#test/support/command.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { StopSignals } from './process/signals.ts';
 import { program } from './program.ts';
+import { suggestedOptions } from './testing/allowances.ts';
 import { runCommand } from './testing/in-process.ts';
 
 const DOWN_PORT = await refusingPort();
@@ -108,10 +109,9 @@ describe('potoroo', () => {
       bech32,
     ];
     assert.match((await runCommand(...words)).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
-    assert.equal(
-      (await runCommand(...words, '--address-prefix', 'test', '--allow', 'LAUNCH_RISK,ADDRESS_UNKNOWN')).code,
-      0,
-    );
+    words.push('--address-prefix', 'test');
+    const options = suggestedOptions((await runCommand(...words)).stderr);
+    assert.equal((await runCommand(...words, ...options.split(' '))).code, 0);
     const { address_prefix, accounts, groups, params } = JSON.parse(readFileSync(file, 'utf8'));
     assert.deepEqual([address_prefix, accounts[0].address, groups[0].members], ['test', hex, [hex, other]]);
     assert.match(params.validator_allow_list, new RegExp(hex));

@@ -9,7 +9,9 @@ export class Command extends BaseCommand {
   readonly #hints = new Map<string, string>();
 
   override error(message: string, options?: ErrorOptions): never {
-    return super.error(message + this.#suggestFix(options?.code), options);
+    // Commander would list the arguments, which may be a recovery phrase or a password in the wrong place.
+    const text = options?.code === 'commander.excessArguments' ? message.replace(/(but got \d+): .*/s, '$1.') : message;
+    return super.error(text + this.#suggestFix(options?.code), options);
   }
 
   #suggestFix(code: string | undefined): string {

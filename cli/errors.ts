@@ -1,7 +1,7 @@
 /** Coded errors of the command line. */
 export const CLI_ERRORS = {
   USAGE: 'The command line is invalid; see --help. The exit code is 2.',
-  NODE_VERSION_UNSUPPORTED: 'This version of Node.js lacks features that Potoroo uses. Install a current LTS release.',
+  NODE_VERSION_UNSUPPORTED: 'This version of Node.js lacks features that Potoroo uses. Install the latest Node.js 26.',
   PLATFORM_UNSUPPORTED:
     'A default node cannot run on this platform. The message and docs/start.md#platforms say what to use instead.',
   WASM_UNAVAILABLE: 'Node.js was started without WebAssembly. Remove `--jitless`.',

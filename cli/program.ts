@@ -1,4 +1,4 @@
-import { Command, CommanderError, Option, type OutputConfiguration } from 'commander';
+import { Command, CommanderError, Help, Option, type OutputConfiguration } from 'commander';
 import { versionWithCommit } from '#runtime/io/process/version.ts';
 import { forStream } from '#runtime/logging/journal.ts';
 import { groupOptions, HELP } from './help.ts';
@@ -8,6 +8,16 @@ import { beginOutput, usageText } from './terminal/terminal.ts';
 const VERSION = ['-V', '--version'];
 
 type Loaders = Readonly<Record<string, () => Promise<Command>>>;
+
+/** A command's row in the overview, which lists all commands. */
+interface Outline {
+  /** The name and the arguments. */
+  readonly term: string;
+  readonly description: string;
+}
+
+/** By command name. The build records them, so that the overview and a mistyped name need no command to be loaded. */
+export type Outlines = Readonly<Record<string, Outline>>;
 
 /** By heading, in the order of the help text. */
 const COMMANDS: Readonly<Record<string, Loaders>> = {
@@ -66,9 +76,10 @@ const COMMANDS: Readonly<Record<string, Loaders>> = {
 
 /**
  * Builds the command tree. It is used both to run commands and to generate the CLI reference.
- * @param asked the first argument; if it names a command, only that command is loaded
+ * @param asked if it names a command, only that command is loaded
+ * @param outlines take the place of all commands if none is named
  */
-export async function program(asked = '', output: OutputConfiguration = {}): Promise<Command> {
+export async function program(asked = '', output: OutputConfiguration = {}, outlines?: Outlines): Promise<Command> {
   const potoroo = new Command('potoroo')
     .description('A blockchain node that restarts its own modules')
     .version(versionWithCommit())
@@ -94,7 +105,13 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
   );
   const named = all.filter(({ name }) => name === asked);
   const needed = named.length > 0 || VERSION.includes(asked) ? named : all;
-  const commands = await Promise.all(needed.map(async ({ heading, load }) => (await load()).helpGroup(heading)));
+  const outlined = named.length > 0 ? undefined : outlines;
+  const commands = await Promise.all(
+    needed.map(async ({ heading, name, load }) =>
+      (outlined ? new Command(name).description(outlined[name]!.description) : await load()).helpGroup(heading),
+    ),
+  );
+  if (outlined) potoroo.configureHelp({ ...HELP, subcommandTerm: (one) => outlined[one.name()]?.term ?? termOf(one) });
   for (const command of commands) potoroo.addCommand(command);
   inheritAll(potoroo);
   addFieldOptions(potoroo);
@@ -105,13 +122,29 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
   return potoroo;
 }
 
+function termOf(command: Command): string {
+  return new Help().subcommandTerm(command);
+}
+
+/** Loads every command, and returns its outline. */
+export async function readOutlines(): Promise<Outlines> {
+  const { commands } = await program();
+  return Object.fromEntries(commands.map((one) => [one.name(), { term: termOf(one), description: one.description() }]));
+}
+
+/** The word that selects the command to run or to explain. */
+function findAsked(args: readonly string[]): string | undefined {
+  const [first, second] = args.filter((word) => word !== '--');
+  return first === 'help' ? second : first;
+}
+
 /** Runs a command line. Help is held back until the name of the token is known. Commander throws after any output. */
-export async function runProgram(args: readonly string[]): Promise<void> {
+export async function runProgram(args: readonly string[], outlines?: Outlines): Promise<void> {
   const held = { stdout: '', stderr: '' };
   const hold = (stream: keyof typeof held) => (text: string) => {
     held[stream] += text;
   };
-  const potoroo = await program(args[0], { writeOut: hold('stdout'), writeErr: hold('stderr') });
+  const potoroo = await program(findAsked(args), { writeOut: hold('stdout'), writeErr: hold('stderr') }, outlines);
   try {
     await potoroo.parseAsync(args, { from: 'user' });
   } catch (error) {

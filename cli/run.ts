@@ -1,17 +1,17 @@
 import { CodedError } from '#runtime/errors.ts';
 import { refuseDebugSignal } from '#runtime/io/process/debugger.ts';
-import { runProgram } from './program.ts';
+import { type Outlines, runProgram } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
 
 /** Runs the command that this process's arguments name, and exits. */
-export async function runCommandLine(): Promise<never> {
+export async function runCommandLine(outlines?: Outlines): Promise<never> {
   refuseDebugSignal();
   // Some container runtimes start processes with a umask of 0. No file or directory of a node may be world-writable.
   process.umask(process.umask(0o077) | 0o002);
   // Errors outside the command's own promise chain also end in a coded line.
   process.on('uncaughtException', (error) => process.exit(reportError(error)));
   try {
-    await runProgram(process.argv.slice(2));
+    await runProgram(process.argv.slice(2), outlines);
   } catch (error) {
     process.exitCode = reportError(await withSuggestion(error));
   }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { newKeyFile } from '#keys/key-format.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { createHome } from './home.ts';
@@ -9,6 +10,7 @@ import { loadConfig, parseConfig } from './load.ts';
 import { configJsonSchema } from './schema.ts';
 
 const directory = temporaryDirectory();
+const validatorKey = await newKeyFile();
 
 /** The error that a config.json with this content gives. */
 function refusal(content: unknown): CodedError {
@@ -99,7 +101,7 @@ describe('configuration', () => {
 });
 
 describe('home', () => {
-  const contents = { config: { rpc: { port: 1234 } }, genesis: '{}', validatorKey: '{"seed":""}' };
+  const contents = { config: { rpc: { port: 1234 } }, genesis: '{}', validatorKey };
   const newHome = () => createHome(temporaryDirectory(), contents);
 
   it('is created once, with secrets that only the owner can read', () => {

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { checkFiles } from '#cli/commands/config/files.ts';
 import { redactedConfig } from '#cli/commands/config/settings.ts';
-import { BUILT } from '#runtime/built.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { parseConfig, traceConfig } from './load.ts';
 
@@ -12,8 +11,8 @@ const home = temporaryDirectory();
 const entry = { name: 'hook', module: 'hook.mjs' };
 
 it('refuses a wrong extension, and the name of any actor of a node', () => {
-  const pocket = new URL('actors/pocket/', BUILT);
-  const actors = readdirSync(pocket).filter((name) => existsSync(new URL(`${name}/index.js`, pocket)));
+  const pocket = new URL('../actors/pocket/', import.meta.url);
+  const actors = readdirSync(pocket).filter((name) => existsSync(new URL(`${name}/index.ts`, pocket)));
   assert.ok(actors.includes('rpc'));
   const refuses = (extensions: object[], message: RegExp): void =>
     assert.throws(() => parseConfig(JSON.stringify({ extensions })), { code: 'CONFIG_INVALID', message });

@@ -11,6 +11,8 @@ export interface HomeLayout {
   /** Directory of keys, 0700. */
   readonly keys: string;
   readonly validatorKey: string;
+  /** Shows that the validator key was created here, until it has a safety record. */
+  readonly unusedKeyMark: string;
   /** Only on a local network: the key from which the page pays test funds. */
   readonly testFundsKey: string;
   readonly signer: string;
@@ -73,6 +75,7 @@ export function homeLayout(directory: string): HomeLayout {
     rememberedNetwork: join(home, 'remembered-network.json'),
     keys: join(home, 'keys'),
     validatorKey: join(home, 'keys', 'validator.json'),
+    unusedKeyMark: unusedKeyMarkIn(join(home, 'keys')),
     testFundsKey: join(home, 'test-funds.json'),
     signer: join(home, 'signer'),
     launchHistory: join(home, 'launches.json'),
@@ -104,6 +107,10 @@ export function homeLayout(directory: string): HomeLayout {
     partLock: (part) => join(run, `${part}.lock`),
     adminSocket: join(run, 'admin.sock'),
   };
+}
+
+export function unusedKeyMarkIn(keysDirectory: string): string {
+  return resolve(keysDirectory, 'validator.unused');
 }
 
 /** The state file of a genesis file lies beside it: `genesis.state.jsonl` for `genesis.json`. */

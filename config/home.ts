@@ -1,4 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
+import { parseKeyFile } from '#keys/key-format.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { type HomeLayout, homeLayout } from './home-layout.ts';
@@ -22,8 +24,8 @@ export function requireNoHome(layout: HomeLayout, genesis: string): void {
 }
 
 /**
- * Creates a node home. config.json is written last, so a directory that has it is complete. If no validator key is
- * given, the existing one is used.
+ * Creates a node home. config.json is written last, so a directory that has it is complete. A validator key that is
+ * given must be new. Without one, the existing key is used.
  * @throws HOME_EXISTS
  */
 export function createHome(
@@ -37,7 +39,10 @@ export function createHome(
   for (const secret of [layout.keys, layout.signer]) mkdirSync(secret, { recursive: true, mode: 0o700 });
   for (const open of [layout.logs, layout.run]) mkdirSync(open, { recursive: true });
   writeFileSync(layout.genesis, contents.genesis);
-  if (contents.validatorKey !== undefined) writeSecret(layout.validatorKey, contents.validatorKey);
+  if (contents.validatorKey !== undefined) {
+    writeSecret(layout.validatorKey, contents.validatorKey);
+    writeMark(layout.unusedKeyMark, parseKeyFile(contents.validatorKey, layout.validatorKey).address);
+  }
   writeConfig(layout, contents.config);
   return layout;
 }

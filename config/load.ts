@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { lineOf, type ParsedText, parseJson } from '#runtime/formats/text.ts';
 import { readText } from '#runtime/io/files/file.ts';
+import { hideUrl } from '#runtime/logging/hide-urls.ts';
 import { shownValue } from '#runtime/logging/secrets.ts';
 import { applyEnvironment, type Environment, type Override } from './environment.ts';
 import { homeLayout } from './home-layout.ts';
@@ -117,13 +118,20 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   };
 }
 
-/** The URL of a backend or a node may have a key anywhere in it, and any setting of an extension may be one. */
-const SECRET_KEY =
-  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url|\.node_url|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)|^extensions\.\d+\.config/;
+/** A URL, path, header or body for another server may have a key anywhere in it. So may any setting of an extension. */
+const SECRET_KEYS = [
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*|health_check(?:\.path|\.body)?))?)?$/,
+  /fallback_url|\.node_url|\.otlp_url|\.api_keys/,
+  /^chains(?:\.[^.]+|\..+\.url)?$/,
+  /^fisherman\.gateways(?!.*application$)/,
+  /^fisherman\.services\..+\.(?:path$|body(?:\.|$))/,
+  /^extensions\.\d+\.config/,
+];
 
-/** True if the value at this path must never be printed. Other values only lose the password of a URL. */
+/** True if the value at this path must never be printed. Other values only lose the secrets of a URL. */
 export function isSecret(path: readonly PropertyKey[], overrides: readonly Override[]): boolean {
-  return SECRET_KEY.test(path.map(String).join('.')) || overrideAt(path, overrides)?.isFromFile === true;
+  const key = path.map(String).join('.');
+  return SECRET_KEYS.some((pattern) => pattern.test(key)) || overrideAt(path, overrides)?.isFromFile === true;
 }
 
 /** The variable that set the value at this path, or a list or map around it. */
@@ -142,7 +150,11 @@ function invalid(
   const unknownKey = issue.code === 'unrecognized_keys' ? issue.keys[0]! : null;
   const path = unknownKey === null ? issue.path : [...issue.path, unknownKey];
   const key = path.map(String).join('.') || '(file)';
-  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null && !isSecret(path, overrides));
+  const value = valueAt(parsed.value, path);
+  const shown = shownValue(
+    typeof value === 'string' ? hideUrl(value) : value,
+    unknownKey === null && !isSecret(path, overrides),
+  );
   const described = schemaAt(schema, issue.path);
   const fix =
     unknownKey === null

@@ -1,8 +1,9 @@
-import { closeSync, constants, fstatSync, openSync } from 'node:fs';
+import { constants, fstatSync } from 'node:fs';
 import { type Logo, MAX_LOGO_BYTES } from '#actors/pocket/rpc/config.ts';
 import { findLogoFormat } from '#actors/pocket/rpc/core/chain-identity.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { readBytes } from '#runtime/io/files/file.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import type { NodeConfig } from './schema.ts';
 
 const KEY = 'rpc.chain.logo_file';
@@ -28,11 +29,7 @@ export function readLogo({ rpc: { page, chain } }: NodeConfig): Logo | undefined
 
 function readRegularFile(name: string): Buffer {
   // Opening a pipe would wait for its writer.
-  const fd = openSync(name, constants.O_RDONLY | constants.O_NONBLOCK);
-  try {
-    if (!fstatSync(fd).isFile()) throw new Error(`${name} is not a file`);
-    return readBytes(fd, { name, code: 'CONFIG_INVALID', maxBytes: MAX_LOGO_BYTES });
-  } finally {
-    closeSync(fd);
-  }
+  using file = openForReading(name, constants.O_NONBLOCK);
+  if (!fstatSync(file.fd).isFile()) throw new Error(`${name} is not a file`);
+  return readBytes(file.fd, { name, code: 'CONFIG_INVALID', maxBytes: MAX_LOGO_BYTES });
 }

@@ -1,5 +1,6 @@
 import { fork } from 'node:child_process';
 import { stat } from 'node:fs/promises';
+import { entryUrl } from '#runtime/built.ts';
 import { type PinnedGenesis, pinGenesis } from './genesis-file.ts';
 
 /** A smaller file leaves too little garbage to pay for starting a process. */
@@ -23,7 +24,7 @@ export async function pinGenesisApart(name: string): Promise<PinnedGenesis> {
 }
 
 async function pinInChild(name: string): Promise<PinnedGenesis | null> {
-  const child = fork(new URL('./pin-genesis-process.js', import.meta.url), [name], {
+  const child = fork(entryUrl('./pin-genesis-process', import.meta.url), [name], {
     execArgv: [],
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

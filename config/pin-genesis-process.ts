@@ -3,4 +3,4 @@ import { refuseDebugSignal } from '#runtime/io/process/debugger.ts';
 import { pinGenesis } from './genesis-file.ts';
 
 refuseDebugSignal();
-process.send!(pinGenesis(process.argv[2]!), () => process.disconnect());
+process.send!(pinGenesis(process.argv[2]!), () => process.disconnect!());

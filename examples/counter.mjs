@@ -18,7 +18,7 @@ export default defineActor({
 });
 
 if (isMainThread) {
-  const system = await supervise([{ protocol, module: import.meta.url }], { logLevel: 'silent' });
+  await using system = await supervise([{ protocol, module: import.meta.url }], { logLevel: 'silent' });
   const counter = system.peer(protocol);
   const add = async (amount) => console.log(`count: ${(await counter.ask('add', { amount })).count}`);
   await add(2);
@@ -28,5 +28,4 @@ if (isMainThread) {
   while (!system.status().every(({ up, restarts }) => up && restarts > 0)) await sleep(10);
   await add(1); // The handle still works, and the new thread counts from 0.
   console.log(`restarts: ${system.status()[0].restarts}`);
-  await system.stop();
 }

@@ -1,4 +1,4 @@
-"""Signs a transfer, waits for its block, and finds it among the recipient's deposits.
+"""Checks a recipient, signs a transfer, waits for its block, and finds it among the recipient's deposits.
 
 docs/develop/http.md shows how to compile the two protobuf modules.
 """
@@ -75,7 +75,10 @@ def deposits(address, from_height):
 
 
 seed = json.loads(Path(key_file).read_text()).get("seed") or sys.exit("This example needs an unencrypted key file.")
-to = call("query/address", {"address": recipient})["address"]  # from hex or Bech32
+checked = call("query/recipient", {"text": recipient})
+if checked["problem"] is not None:
+    sys.exit(f"Nothing was signed: {checked['problem']}.")
+to = checked["address"]
 raw = sign_transfer(Ed25519PrivateKey.from_private_bytes(bytes.fromhex(seed)), to, call("health"))
 tx_hash = hashlib.sha3_256(raw).hexdigest()
 print(f"Signed {tx_hash}")  # A real program stores `raw` here, before it sends anything.

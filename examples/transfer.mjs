@@ -12,7 +12,15 @@ const genesis = parseGenesis(readFileSync(genesisFile, 'utf8'));
 const signer = signerFromMnemonic(readFileSync(mnemonicFile, 'utf8'));
 const client = new Client(url, { networkId: genesis.networkId });
 
-const sent = await client.send(signer, messages.send({ from: signer.address, to, amount: BigInt(amount) }));
+const message = messages.send({
+  from: signer.address,
+  to,
+  amount: BigInt(amount),
+  addressPrefix: await client.addressPrefix(),
+});
+
+// It refuses a recipient at which the tokens would be lost.
+const sent = await client.send(signer, message);
 console.log(`Transaction ${sent.hash} is in block ${sent.height}. The fee was ${sent.fee} uPOKT.`);
 
 const balance = await client.verifiedBalance(to, trustGenesis(genesis), { minHeight: sent.height });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
 import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
@@ -175,7 +175,7 @@ test('a modified file is rejected with an error that names the problem, and neve
   await refused(text.replace(secret, secret.replace('0001', '0002')));
   await refused(`${text}${' '.repeat(20_000)}`);
   await fc.assert(
-    fc.asyncProperty(fc.json(), (json) => refused(json)),
+    fc.property(fc.json(), (json) => refused(json)),
     { numRuns: 30 },
   );
 });

@@ -24,7 +24,7 @@ export function parsePasswordCandidates(bytes: Uint8Array, name: string): string
 
 function formerReadings(bytes: Uint8Array): string[] {
   const texts = FORMER_ENCODINGS.map((encoding) => new TextDecoder(encoding).decode(bytes));
-  // Node.js 20.19 reads windows-1252 as Latin-1.
+  // Stored keys: Node.js 20.19 read windows-1252 as Latin-1, so a key that was created on it may have this password.
   return [...texts, Buffer.from(bytes).toString('latin1')].map((text) => firstLine(text).trimEnd());
 }
 

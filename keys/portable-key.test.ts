@@ -92,7 +92,7 @@ test('a mnemonic gives the seed of the BIP-39 vector, and the addresses in the m
   );
   assert.deepEqual(seedOfMnemonic(MNEMONIC, { passphrase: 'TREZOR', index: 7 }), derive(bip39Seed, [44, 635, 7]));
   // These were computed with Python's hashlib and OpenSSL.
-  const page = readFileSync(new URL('../../docs/reference/transactions.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../docs/reference/transactions.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| (?:None|`(\w+)`) +\| (\d+) +\| `([0-9a-f]{40})`/gm)];
   assert.equal(rows.length, 3);
   for (const [, passphrase, index, address] of rows) {

@@ -1,7 +1,7 @@
-import { closeSync, openSync } from 'node:fs';
 import { CodedError } from '#runtime/errors.ts';
 import { decodeText } from '#runtime/formats/text.ts';
 import { readBytes, type UserFile } from '#runtime/io/files/file.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import { protectSecret } from '#runtime/io/files/secret-access.ts';
 
 /**
@@ -11,14 +11,10 @@ import { protectSecret } from '#runtime/io/files/secret-access.ts';
  */
 export function readSecretBytes(file: UserFile): Uint8Array {
   const path = file.name;
-  const fd = openSync(path, 'r');
-  try {
-    const exposed = protectSecret(fd, path);
-    if (exposed !== null) throw new CodedError('KEY_FILE_PERMISSIONS', exposed.message, { path, mode: exposed.mode });
-    return readBytes(fd, file);
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(path);
+  const exposed = protectSecret(opened.fd, path);
+  if (exposed !== null) throw new CodedError('KEY_FILE_PERMISSIONS', exposed.message, { path, mode: exposed.mode });
+  return readBytes(opened.fd, file);
 }
 
 /** As `readSecretBytes`, for text. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { highestRateSum, nextRate, PRECISION, type Trial } from './search.ts';
 
-test('a search ends just below the capacity or at its ceiling, within the stated cost', () => {
-  fc.assert(
+test('a search ends just below the capacity or at its ceiling, within the stated cost', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 31_999 }), fc.integer({ min: 1, max: 100_000 }), (capacity, ceiling) => {
       const trials: Trial[] = [];
       for (let rate = nextRate([], ceiling); rate !== null; rate = nextRate(trials, ceiling)) {

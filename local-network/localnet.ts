@@ -160,12 +160,11 @@ export class Localnet {
    */
   async verify(from: number, accepted: readonly string[], seen = 0): Promise<ChainVerification> {
     const to = await this.#commonHeight();
-    const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeoutMs: VERIFY_TIMEOUT_MS }));
-    try {
-      return await verifyNodes(clients, { from, to }, { accepted, seen });
-    } finally {
-      for (const client of clients) client.close();
-    }
+    using stack = new DisposableStack();
+    const clients = this.#status.nodes.map((node) =>
+      stack.use(new NodeClient(node.rpc_url, { timeoutMs: VERIFY_TIMEOUT_MS })),
+    );
+    return await verifyNodes(clients, { from, to }, { accepted, seen });
   }
 
   /** Waits for all nodes to reach the current highest height and returns it. On timeout, returns the lowest height. */

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { CodedError, hasCode } from '#runtime/errors.ts';
+import { hasNoListener, isEphemeralPort } from '#runtime/io/reserve-port.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -78,7 +79,9 @@ export function choosePorts(
 
 /** The ports of a new home. Peers dial the one that a genesis file names, so only a listener makes it unavailable. */
 export async function chooseHomePorts(preferred: Partial<NodePorts>): Promise<NodePorts> {
-  return (await chooseFrom(1, [preferred], new Set(), isFree))[0]!;
+  const isUsable = async (port: number): Promise<boolean> =>
+    (await isFree(port)) || (isEphemeralPort(port) && hasNoListener(HOST, port));
+  return (await chooseFrom(1, [preferred], new Set(), isUsable))[0]!;
 }
 
 async function chooseFrom(

@@ -1,3 +1,4 @@
+// @built: it reads the bundles
 /** Each thread of a node has its own copy of every module of Node.js that it loads. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';

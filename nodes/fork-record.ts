@@ -8,20 +8,17 @@ import { CodedError, toErrorRecord } from '#runtime/errors.ts';
  * a branch that the operators may discard.
  */
 export class ForkRecord {
+  readonly #fork = Promise.withResolvers<CodedError>();
   /** Resolves with CONSENSUS_FORK when the node should shut down. */
-  readonly found: Promise<CodedError>;
+  readonly found = this.#fork.promise;
   readonly #file: string;
   readonly #log: Pick<Logger, 'error'>;
-  #halt!: (reason: CodedError) => void;
 
   /** @throws CONSENSUS_FORK if the file exists */
   constructor(file: string, log: Pick<Logger, 'error'>) {
     this.#file = file;
     this.#log = log;
     if (existsSync(file)) throw this.#error();
-    this.found = new Promise((resolve) => {
-      this.#halt = resolve;
-    });
   }
 
   /** Takes the reason of each actor's death. */
@@ -29,10 +26,10 @@ export class ForkRecord {
     if (reason.code !== 'CONSENSUS_FORK') return;
     try {
       writeFileSync(this.#file, `${toJson(reason.data)}\n`, { flush: true });
-      this.#halt(this.#error());
+      this.#fork.resolve(this.#error());
     } catch (error) {
       this.#log.error({ error: toErrorRecord(error) }, 'could not record the fork; do not restart the node');
-      this.#halt(reason);
+      this.#fork.resolve(reason);
     }
   }
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 test('a failure whose data holds a bigint reaches the parent', async () => {
   const script = `
-    import { tellParent } from ${JSON.stringify(new URL('parent.js', import.meta.url).href)};
+    import { tellParent } from ${JSON.stringify(new URL('parent.ts', import.meta.url).href)};
     await tellParent({ kind: 'failed', error: { code: 'UPGRADE_NEEDED', message: '', data: { height: 7n } } });`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

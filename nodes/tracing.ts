@@ -5,9 +5,9 @@ import type { TracingOptions } from '#runtime/tracing/span.ts';
 /** Sets the fraction of traces that a node records. All threads read it from shared memory, so none has to restart. */
 export class TraceSampling {
   readonly options: TracingOptions = {
-    sample: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
+    sample: share(0),
     process: randomBytes(4).toString('hex'),
-    epochUs: (performance.timeOrigin + performance.now()) * 1_000 - Number(process.hrtime.bigint() / 1_000n),
+    epochUs: share((performance.timeOrigin + performance.now()) * 1_000 - Number(process.hrtime.bigint() / 1_000n)),
   };
   readonly #log: Logger;
   #configured: number;
@@ -32,4 +32,8 @@ export class TraceSampling {
     if (configured !== this.#configured) this.set(configured);
     this.#configured = configured;
   }
+}
+
+function share(value: number): Float64Array {
+  return new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)).fill(value);
 }

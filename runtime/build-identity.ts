@@ -2,9 +2,10 @@
  * Keeps two builds out of one process. A thread loads its code from the installation whenever it starts, and messages
  * are numbered by position, so a thread of another build could take one message for another.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { BUILT } from './built.ts';
+import { bundledError } from './bundled-error.ts';
 import { CodedError, hasCode } from './errors.ts';
 
 /** scripts/build/bundle.mjs begins each module with this. An entry point names the rest of its code by content hash. */
@@ -29,9 +30,10 @@ function readStamp(url: string): string {
 
 /**
  * Checks the URL of a thread's entry point. Only a check after the thread has loaded it leaves no race.
- * @throws INSTALLATION_CHANGED
+ * @throws INSTALLATION_CHANGED, or ACTOR_SPEC_INVALID if a program has bundled the actor library
  */
 export function requireSameBuild(entry: string | undefined): void {
+  if (OWN_BUILD === '' && entry?.endsWith('/actors-worker.js') && !existsSync(new URL(entry))) throw bundledError();
   if (OWN_BUILD === '' || !entry?.startsWith(BUNDLES) || readStamp(entry) === OWN_BUILD) return;
   throw new CodedError(
     'INSTALLATION_CHANGED',

@@ -42,7 +42,10 @@ export async function orNull<T>(answer: Promise<T>, ...codes: string[]): Promise
 
 /** True if a WebAssembly kernel trapped. Its memory must not be used afterwards. */
 export function isTrap(error: unknown): boolean {
-  return error instanceof WebAssembly.RuntimeError || hasCode(error, KERNEL_TRAP);
+  // `--jitless` removes WebAssembly.
+  return (
+    (typeof WebAssembly !== 'undefined' && error instanceof WebAssembly.RuntimeError) || hasCode(error, KERNEL_TRAP)
+  );
 }
 
 /** The code of a trap. */
@@ -97,7 +100,8 @@ export function fromErrorRecord(record: ErrorRecord): CodedError {
 export const RUNTIME_ERRORS = {
   INTERNAL_ERROR: 'An unexpected error, which is a bug. The stack trace is in the log. Please report it.',
   ABORT_ERR: 'The caller cancelled the request with its `AbortSignal`.',
-  ACTOR_RESTARTED: 'The actor restarted or was down before it responded. Retry the request.',
+  ACTOR_RESTARTED:
+    'The actor restarted or was down before it responded. It may have handled the request, so repeat it only if that is safe.',
   MAILBOX_FULL: 'The actor is overloaded. Slow down and retry.',
   DEAD_LETTER: 'The request crashed its actor twice and is refused for ten minutes. See `potoroo actor dead-letters`.',
   DEADLINE_EXCEEDED: 'The request timed out.',
@@ -121,6 +125,8 @@ export const RUNTIME_ERRORS = {
   HANDLER_STUCK: 'An actor was restarted because one of its handlers did not finish.',
   KERNEL_TRAP: 'A WebAssembly kernel trapped. The actor was restarted because its memory may be corrupt.',
   MACHINE_INVALID: 'POTOROO_MACHINE is not a JSON object with fields of a machine. The message lists them.',
+  MESSAGES_ABANDONED:
+    'A stop gave up messages that an actor had accepted, because none of them finished within `shutdownMs`, or the actor ended.',
   MESSAGE_UNKNOWN: 'An actor sent a message that its protocol does not declare. This is a bug.',
   INTENSITY_EXCEEDED:
     'An actor crashed too often in a short time, so the node exits. The message names the last cause.',
@@ -139,3 +145,13 @@ export const RUNTIME_ERRORS = {
   PORT_FORBIDDEN: 'No permission to listen on the port. Use port 1024 or higher, or grant the permission.',
   HOST_UNKNOWN: 'This machine does not have that address. Change the configuration key named in the message.',
 } as const;
+
+/** For a detail that must not fail its caller: null if a node is too old or too busy, or a file is unusable. */
+export async function unlessUnavailable<T>(detail: Promise<T>): Promise<T | null> {
+  try {
+    return await detail;
+  } catch (error) {
+    if (error instanceof CodedError) return null;
+    throw error;
+  }
+}

@@ -10,7 +10,7 @@ import { temporaryDirectory } from './testing/temporary-directory.ts';
 const BUFFERS = `
 import { getHeapStatistics } from 'node:v8';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { adoptNodeFlags } from '${new URL('./v8-flags.js', import.meta.url)}';
+import { adoptNodeFlags } from '${new URL('./v8-flags.ts', import.meta.url)}';
 
 if (isMainThread) {
   adoptNodeFlags(Number(process.argv[2]));

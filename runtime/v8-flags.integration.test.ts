@@ -1,4 +1,3 @@
-// @every-node: V8's flags differ
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -12,7 +11,7 @@ const PROGRAM = `
 import { once } from 'node:events';
 import { cachedDataVersionTag } from 'node:v8';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { defineProtocol, request, supervise } from '${new URL('./index.js', import.meta.url)}';
+import { defineProtocol, request, supervise } from '${new URL('./index.ts', import.meta.url)}';
 
 const protocol = defineProtocol('hoarder', { ask: { take: request('normal', 600_000) } });
 const held = [];
@@ -52,7 +51,7 @@ import { once } from 'node:events';
 import { getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-import { adoptNodeFlags } from '${new URL('./v8-flags.js', import.meta.url)}';
+import { adoptNodeFlags } from '${new URL('./v8-flags.ts', import.meta.url)}';
 
 const usedBytes = () => getHeapStatistics().used_heap_size;
 

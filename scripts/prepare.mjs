@@ -3,13 +3,12 @@
  * scripts/build/main.mjs, so that a fresh clone needs no extra command. It imports no packages, because none may be
  * installed yet.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import './check-platform.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = join(import.meta.dirname, '..');
 
 // Progress goes to standard error: standard output belongs to the command that follows.
 const options = { cwd: root, stdio: ['ignore', 2, 2] };
@@ -37,7 +36,7 @@ function install(...flags) {
   const client = process.env.npm_execpath;
   const [command, leading] = client ? [process.execPath, [client]] : ['npm', []];
   const parameters = [...leading, 'ci', '--include=dev', '--no-audit', '--no-fund', ...flags];
-  // npm would build the product alone. The build below overlaps it with the tests.
+  // npm would build the product while it still holds the memory of the installation.
   const env = { ...process.env, POTOROO_BUILD_LATER: 'true' };
   const { error, status } = spawnSync(command, parameters, { ...options, env });
   if (error) throw error;
@@ -51,4 +50,6 @@ if (!isInstalled()) {
   const isFromCache = install('--offline', '--silent') && isInstalled(isForThisPlatform);
   if (!isFromCache && !install()) process.exit(1);
 }
-execFileSync(process.execPath, [join(root, 'scripts/build/main.mjs'), ...process.argv.slice(2)], options);
+const build = spawnSync(process.execPath, [join(root, 'scripts/build/main.mjs'), ...process.argv.slice(2)], options);
+if (build.signal !== null) console.error(`potoroo: the build was ended by ${build.signal}`);
+process.exitCode = build.status ?? 1;

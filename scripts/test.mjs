@@ -1,33 +1,33 @@
 /**
- * Runs compiled test files. A file that needs a database or a child process, or that runs for long, is named
+ * Runs test files from their sources. A file that needs a database or a child process, or that runs for long, is named
  * *.integration.test.ts.
  *
  * - `npm test` runs all other files.
  * - `npm test -- PART…` runs every file of either tier whose path contains one of the parts, for example `runtime/io`.
  * - `--integration` runs the integration tests outside the directories that have a scenario of their own.
  * - `--integration PART…` runs the integration tests that match, also in those directories.
- * - `--every-node` runs the files that have the line `// @every-node: REASON`, from any tier and directory.
+ * - `--prepare`, which `npm test` passes, first installs and builds what the files need.
  * - `--reverse` runs the tests of each file in reverse order, and each file in its own process.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { withoutExtraCertificates } from '../dist/test/support/environment.js';
 import { printFailures, printSlowest } from './test/report.mjs';
-import { isForEveryNode, isSelected, SUITES, suiteOf } from './test/select.mjs';
+import { isSelected, listTestFiles, needsProduct, SUITES, suiteOf } from './test/select.mjs';
 import { ownProcess, shareProcesses } from './test/shared-processes.mjs';
 
-const flags = { integration: { type: 'boolean' }, 'every-node': { type: 'boolean' }, reverse: { type: 'boolean' } };
+const flags = { integration: { type: 'boolean' }, prepare: { type: 'boolean' }, reverse: { type: 'boolean' } };
 const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: flags });
 
 /** The slowest process takes five minutes on a busy machine. One that reaches this limit is hanging. */
 const TIMEOUT_MS = 900_000;
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+process.chdir(join(import.meta.dirname, '..'));
+/** Without it, each process and thread would strip the types of its modules again. */
+const { NODE_COMPILE_CACHE = join(process.cwd(), 'dist/compile-cache') } = process.env;
 const scratch = mkdtempSync(join(tmpdir(), 'potoroo-test-'));
 process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 
@@ -44,12 +44,10 @@ async function run({ processes, concurrency }) {
     `--test-reporter-destination=${resultsFile}`,
     `--test-concurrency=${concurrency}`,
     `--test-timeout=${TIMEOUT_MS}`,
-    // Source maps would add half a minute to a whole tier.
-    ...(parts.length > 0 && !values.integration ? ['--enable-source-maps'] : []),
-    ...(values.reverse ? [`--import=${new URL('../dist/test/support/reverse-order.js', import.meta.url)}`] : []),
+    ...(values.reverse ? [`--import=${new URL('../test/support/reverse-order.ts', import.meta.url)}`] : []),
     ...processes.map(({ path }) => path),
   ];
-  const options = { env: withoutExtraCertificates(), stdio: 'inherit' };
+  const options = { env: { ...process.env, NODE_COMPILE_CACHE }, stdio: 'inherit' };
   const [code] = await once(spawn(process.execPath, parameters, options), 'exit');
   if (code !== 0) process.exitCode = 1;
   return readFileSync(resultsFile, 'utf8')
@@ -74,14 +72,15 @@ function planBatches(files) {
   ];
 }
 
-const files = readdirSync('dist', { recursive: true })
-  .filter((name) => name.endsWith('.test.js'))
-  .map((name) => name.replaceAll('\\', '/').replace(/\.js$/, '.ts'))
-  .filter((file) => (values['every-node'] ? isForEveryNode(file) : isSelected(file, parts, values.integration)))
-  .sort();
+const files = listTestFiles().filter((file) => isSelected(file, parts, values.integration));
 if (files.length === 0) {
   console.error(`No test file matches ${process.argv.slice(2).join(' ')}`);
   process.exit(2);
+}
+if (values.prepare) {
+  const needed = files.some(needsProduct) ? ['product', 'tests'] : ['kernels'];
+  if (spawnSync(process.execPath, ['scripts/prepare.mjs', ...needed], { stdio: 'inherit' }).status !== 0)
+    process.exit(1);
 }
 const batches = planBatches(files);
 const results = [];

@@ -28,8 +28,8 @@ export type {
 } from './client/queries/options.ts';
 export type * from './client/queries/types.ts';
 export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';
+export { allowanceFor } from './client/review/allowance.ts';
 export { findHazards } from './client/review/find-hazards.ts';
-export { type ReviewOptions, reviewMessage } from './client/review/review-message.ts';
 export type * from './client/review/types.ts';
 export {
   addressOfKey,
@@ -39,12 +39,16 @@ export {
   signerFromKey,
   signerFromMnemonic,
 } from './client/signer.ts';
+export { signTransaction } from './client/signing/offline.ts';
+export type { SignOptions } from './client/signing/online.ts';
+export { proveKey } from './client/signing/prove-key.ts';
+export type { HazardOptions } from './client/signing/refuse.ts';
+export { type ReviewOptions, reviewMessage } from './client/signing/review-message.ts';
 export * as messages from './client/transactions/messages.ts';
 export type { CommitOptions, PendingTransaction, StoredTransaction } from './client/transactions/pending.ts';
 export type { PrepareOptions } from './client/transactions/prepare.ts';
-export { proveKey } from './client/transactions/prove-key.ts';
 export type { ReadinessOptions } from './client/transactions/readiness.ts';
-export { decodeTransaction, type SignedTransaction, signTransaction } from './client/transactions/sign.ts';
+export { decodeTransaction, type SignedTransaction } from './client/transactions/sign.ts';
 export {
   isSigned,
   parseTransactionFile,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { ExpiringHashSet } from './expiring-hash-set.ts';
 
 /** Hashes that differ in a few bits, which is the worst case for a weak fingerprint. */
@@ -10,11 +10,11 @@ function numbered(first: number, count: number): Buffer {
   return hashes;
 }
 
-test('it agrees with a map while hashes are added, expire and are added again', () => {
+test('it agrees with a map while hashes are added, expire and are added again', async () => {
   const life = fc.oneof({ arbitrary: fc.nat(5), weight: 8 }, fc.constantFrom(2 ** 32, Number.POSITIVE_INFINITY));
   const blocks = fc.array(fc.tuple(fc.nat(300), fc.nat(100), life, fc.nat(2)), { maxLength: 40, size: 'max' });
   const all = numbered(0, 400);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(1, 4, 256), fc.constantFrom(1, 2 ** 31 - 99), blocks, (shards, start, list) => {
       const set = new ExpiringHashSet(shards);
       const model = new Array<number>(400).fill(0);

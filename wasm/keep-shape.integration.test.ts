@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 /** Optimizes a method, and prints whether its code has survived some full collections. */
 function survivesCollections(statement: string): boolean {
-  const program = `import { keepShape } from '${new URL('./keep-shape.js', import.meta.url)}';
+  const program = `import { keepShape } from '${new URL('./keep-shape.ts', import.meta.url)}';
 class Counter {
   count = 0;
   constructor() { ${statement} }

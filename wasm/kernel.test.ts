@@ -3,14 +3,13 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { cachedDataVersionTag } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import fc from 'fast-check';
 import { hasCode, isTrap } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from './bytes.ts';
 import { HashKernel } from './hash/kernel.ts';
 import { sha256Batch } from './hash/sha256-batch.ts';
-import { instantiateKernel, readModule, sharedAs, shareKernels, vectorBuild } from './kernel.ts';
+import { instantiateKernel, readModule, sharedAs, vectorBuild } from './kernel.ts';
 
 const expected = (message: Uint8Array): string => createHash('sha256').update(message).digest('hex');
 
@@ -52,13 +51,13 @@ for (const build of ['plain', vectorBuild()] as const) {
   const { input, output } = kernel;
   const digest = (i: number): string => toHex(output.subarray(32 * i, 32 * i + 32));
 
-  test(`${build}: messages of one length, with a stride`, () => {
+  test(`${build}: messages of one length, with a stride`, async () => {
     const messages = fc
       .nat({ max: 300 })
       .chain((length) =>
         fc.array(fc.uint8Array({ minLength: length, maxLength: length }), { minLength: 1, maxLength: 9 }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(messages, fc.nat({ max: 64 }), (messages, gap) => {
         const length = messages[0]!.length;
         messages.forEach((message, i) => {
@@ -104,12 +103,6 @@ test('a thread started later uses the module compiled here', async () => {
   await worker.terminate();
 });
 
-test('every supported Node.js compiles the build with relaxed SIMD', () => {
+test('Node.js compiles the build with relaxed SIMD', () => {
   assert.ok(instantiateKernel('ed25519', 'relaxed').memory instanceof WebAssembly.Memory);
-});
-
-test('the code cache of Node still matches the V8 flags after the kernels are loaded', () => {
-  const tag = cachedDataVersionTag();
-  shareKernels();
-  assert.equal(cachedDataVersionTag(), tag);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { ABSENT, fitted, KeyTable } from './key-table.ts';
 
 const KEY_BYTES = 20;
@@ -14,7 +14,7 @@ function keyOf(number: number): Uint8Array {
   return bytes;
 }
 
-test('a key keeps its entry until it is deleted, through growth and reuse, whatever the seed', () => {
+test('a key keeps its entry until it is deleted, through growth and reuse, whatever the seed', async () => {
   const steps = fc.array(fc.tuple(fc.constantFrom('add', 'add', 'delete', 'deleteEntry'), fc.nat(60)), {
     minLength: 200,
     maxLength: 400,
@@ -45,7 +45,7 @@ test('a key keeps its entry until it is deleted, through growth and reuse, whate
       assert.deepEqual(copy, keyOf(number));
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 test('without deletions entries count up from 0, also after `clear`', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { LruMap } from './lru.ts';
 
-test('recently used entries keep their latest values, and the size never exceeds twice the capacity', () => {
+test('recently used entries keep their latest values, and the size never exceeds twice the capacity', async () => {
   const use = fc.tuple(fc.integer({ min: 0, max: 30 }), fc.option(fc.integer()));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 }), fc.array(use, { maxLength: 200 }), (capacity, uses) => {
       const cache = new LruMap<number, number>(capacity);
       /** Every entry that was ever set, with the most recently used last. */

@@ -1,8 +1,9 @@
+// @built: it reads the page
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-const PAGE = new URL('../page/', import.meta.url);
+const PAGE = new URL('../dist/page/', import.meta.url);
 /** Importing the chain's codecs, which have about 65 kB, or its cryptography would exceed this. */
 const MAX_SCRIPT_BYTES = 430_000;
 

@@ -1,4 +1,4 @@
-# Runs .ci/run, which installs its other programs and both versions of Node.js. See docs/internals/testing.md.
+# Runs .ci/run, which installs the other programs that it needs. See docs/internals/testing.md.
 name: CI
 
 on:
@@ -23,20 +23,20 @@ jobs:
       # The tests kill processes, which something must reap. The scenario `full-disk` mounts a file system.
       options: --init --privileged --shm-size 1g
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The scenarios build earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache-dependency-path: test/scenarios/ibc/go/go.sum
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run

@@ -68,6 +68,35 @@ export function untilAborted<T>(work: Promise<T>, signal: Signal | undefined): P
   return new Promise((resolve, reject) => void work.finally(onAbort(signal, reject)).then(resolve, reject));
 }
 
+/**
+ * Lets a generator's `return`, which `await using` calls, interrupt a `next` that is waiting. Otherwise it would queue
+ * behind that call, perhaps forever. The interrupted `next` reports the end.
+ */
+export function interruptible<T>(
+  outer: Signal | undefined,
+  generate: (signal: Signal) => AsyncIterable<T>,
+): AsyncGenerator<T, void> {
+  const controller = new AbortController();
+  let isReturning = false;
+  const generator = (async function* () {
+    const stopWatching = onAbort(outer, (error) => controller.abort(error.cause));
+    try {
+      yield* generate(controller.signal);
+    } catch (error) {
+      if (!isReturning) throw error;
+    } finally {
+      stopWatching();
+    }
+  })();
+  const finish = generator.return.bind(generator);
+  generator.return = (value) => {
+    isReturning = true;
+    controller.abort();
+    return finish(value);
+  };
+  return generator;
+}
+
 /** Ends one HTTP exchange when its time is up, or when the caller's signal is aborted. */
 export class Deadline {
   readonly #controller = new AbortController();

@@ -40,8 +40,27 @@ test('a memo that a spreadsheet would convert is marked as text, and no other', 
   const cellOf = (memo: string) =>
     parse<Record<string, string>>(`${CSV_HEADER}\n${toCsvLine({ ...CHANGE, memo })}`, { columns: true })[0]!.memo;
   const numbers = ['0071', '-007', '+49301', '1234567890123456', '1E5', '1.10', '1,500', ' 17', '(5)', '5%', '€5'];
-  const times = ['3/4', '2027-01-05', '12:30', '1 PM', 'MAR1', '2027-01-05T10:00'];
+  const times = [
+    '3/4',
+    '2027-01-05',
+    '12:30',
+    '1 PM',
+    'MAR1',
+    'March 2027',
+    '5 June',
+    'September 5, 2027',
+    'true',
+    '2027-01-05T10:00',
+  ];
   for (const memo of [...numbers, ...times]) assert.equal(cellOf(memo), `'${memo}`);
   for (const memo of ['', '0', '1042', '-5', '123456789012345', 'user 0071', 'may', 'a1b2'])
     assert.equal(cellOf(memo), memo);
+});
+
+test('a cursor is marked as text only if it can be read as a date', () => {
+  const cellOf = (cursor: string) =>
+    toCsvLine({ ...CHANGE, memo: '', cursor })
+      .split(',')
+      .at(-2);
+  assert.deepEqual(['12-1-2', '7-0-3', '12345-1-2'].map(cellOf), ["'12-1-2", '7-0-3', '12345-1-2']);
 });

@@ -18,21 +18,26 @@ export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): s
     hash,
     detail,
     burned,
-    cursor,
+    DATE_LIKE.test(cursor) ? `'${cursor}` : cursor,
     unit,
   ]
     .map((value) => toCell(String(value ?? '')))
     .join(',');
 }
 
-/** Digits with what a spreadsheet accepts around them in a number, a date or a time. */
-const NUMERIC = /^(?=.*\d)(?:[\d\s.,:/%()+\-\p{Sc}et]|[ap]m|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)+$/isu;
+/** Digits with what a spreadsheet accepts around them in a number, a date or a time. Each month has two forms. */
+const NUMERIC =
+  /^(?=.*\d)(?:[\d\s.,:/%()+\-\p{Sc}et]|[ap]m|jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|jun|july?|aug(?:ust)?|sep(?:tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)+$/isu;
+/** A spreadsheet rewrites these in its own spelling. */
+const BOOLEAN = /^(?:true|false)$/i;
+/** A cursor whose three numbers can be a day, a month and a year in some order. */
+const DATE_LIKE = /^\d{1,4}-[1-9]\d?-\d{1,4}$/;
 /** A spreadsheet keeps 15 digits, and no leading zero. */
 const EXACT_INTEGER = /^(?:0|-?[1-9]\d{0,14})$/;
 
 /** An apostrophe keeps a spreadsheet from converting a memo such as 0071, 1e5 or 3/4. Quotes do not. */
 function asText(memo: string): string {
-  return NUMERIC.test(memo) && !EXACT_INTEGER.test(memo) ? `'${memo}` : memo;
+  return (NUMERIC.test(memo) && !EXACT_INTEGER.test(memo)) || BOOLEAN.test(memo) ? `'${memo}` : memo;
 }
 
 /**

@@ -40,6 +40,11 @@ const MAX_WAITS = 1_000;
 /** The time for the request that compares the heights of several URLs. */
 const PROBE_TIMEOUT_MS = 2_000;
 
+/** The fields of a request that select a state or a block. */
+const HEIGHT_FIELDS = ['height', 'to_height'];
+const HEIGHT_FIX =
+  "1 or more, or left out for the latest block. An account's genesis balance is its first balance change";
+
 const SUBMIT_PREFIX = '/v1/client/broadcast_';
 const WAIT_PATH = `${SUBMIT_PREFIX}tx_commit`;
 /** The route `getHeight` without its schema, so that a page which only reads the height needs no zod. */
@@ -164,6 +169,11 @@ export class Connection {
     return this.#pool.name;
   }
 
+  /** With more than one, two requests may reach different nodes. */
+  get urlCount(): number {
+    return this.#pool.size;
+  }
+
   /** True once any URL has responded, even with an error. */
   get hasResponded(): boolean {
     return this.#pool.hasResponded;
@@ -223,7 +233,17 @@ export class Connection {
   /** Sends a POST, or a GET if the body is null, and validates the response. */
   async requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options: CallOptions = {}): Promise<T> {
     const read = this.#jsonReader(path, schema, options);
-    return this.#request({ ...options, path, json: body === null ? null : toJson(body), read });
+    const send = (sent: unknown) =>
+      this.#request({ ...options, path, json: sent === null ? null : toJson(sent), read });
+    const zero = HEIGHT_FIELDS.find((name) => [0, 0n].includes(Object(body)[name]));
+    if (zero === undefined) return send(body);
+    // No request can name the genesis. It is the latest state until the first block, which shows only afterwards.
+    const answer = send({ ...Object(body), [zero]: undefined });
+    await answer.catch(() => undefined);
+    const { signal, timeoutMs, retries } = options;
+    const isAtGenesis = this.observed.height === 0 && (await this.height({ signal, timeoutMs, retries })) === 0n;
+    checkArgument(isAtGenesis, zero === 'height' ? zero : 'toHeight', HEIGHT_FIX);
+    return answer;
   }
 
   /** @param json the body of a POST request; null for GET */

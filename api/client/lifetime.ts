@@ -2,11 +2,11 @@ import type { Health } from '../routes/node.ts';
 
 /** How long a sender keeps its transactions valid, and waits for them, on a given network. */
 
-/** Two settings of the genesis file. /v1/health omits each at its default, and both before protocol version 6. */
+/** Two settings of the genesis file. */
 export interface NetworkTiming {
-  /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks. */
+  /** How far ahead the last valid height of a transaction may be. A node of 2.0.0 omits it if that is 1,000 blocks. */
   readonly txWindowBlocks?: number | undefined;
-  /** The time between blocks under load. Absent if that is 500 ms. */
+  /** The time between blocks under load. A node of 2.0.0 omits it if that is 500 ms. */
   readonly blockIntervalMs?: number | undefined;
 }
 

@@ -40,6 +40,10 @@ export class NodePool {
     return [...this.#endpoints.values()].map(({ name }) => name).join(', ') || 'the node';
   }
 
+  get size(): number {
+    return this.#endpoints.size;
+  }
+
   /** The highest height that a node of the network has reported. */
   get height(): number {
     return this.#height;

@@ -10,7 +10,6 @@ type NumberedRoute = Route<Schema, Schema<unknown, { readonly total_pages: numbe
 
 interface CursorPage {
   readonly next_cursor?: string | undefined;
-  readonly total_pages?: number | undefined;
   readonly pruned_below?: number | bigint | undefined;
 }
 
@@ -60,7 +59,7 @@ export async function readAllPages<R extends NumberedRoute, Item>(
   options?: PageOptions,
 ): Promise<Item[]> {
   const { height, per_page = PAGE_ITEMS } = request as { height?: number | bigint; per_page?: number };
-  const isAtLatest = !height && 'height' in ((route.request as { shape?: object }).shape ?? {});
+  const isAtLatest = height === undefined && 'height' in ((route.request as { shape?: object }).shape ?? {});
   const all: Item[] = [];
   for (let page = 1; ; page++) {
     const response = await callWith(node, route, request, { page, per_page }, options);
@@ -91,7 +90,7 @@ export async function* followCursor<R extends CursorRoute, Item>(
     const response = await readCursorPage(node, route, { ...request!, cursor }, options);
     yield* itemsOf(response);
     const page = response as CursorPage;
-    if (page.next_cursor === undefined) return checkComplete(node, page, cursor === undefined, options);
+    if (page.next_cursor === undefined) return checkUnpruned(node, page, options);
     if (page.next_cursor === cursor)
       throw new CodedError('NODE_ANSWER', `${node.url}${route.path} returned the same page again`);
     cursor = page.next_cursor;
@@ -112,14 +111,7 @@ function endsEarly({ next_cursor, pruned_below = 0 }: CursorPage, { lowestHeight
   return next_cursor === undefined && pruned_below > lowestHeight;
 }
 
-function checkComplete(
-  { url }: Connection,
-  { total_pages = 1, pruned_below = 0 }: CursorPage,
-  isFirstPage: boolean,
-  options: CursorOptions,
-): void {
-  if (isFirstPage && total_pages > 1)
-    throw new CodedError('NODE_ANSWER', `${url} returns no cursor for the rest. Use a node of Potoroo 1.0.0 or later`);
+function checkUnpruned({ url }: Connection, { pruned_below = 0 }: CursorPage, options: CursorOptions): void {
   if (options.allowPruned || !endsEarly({ pruned_below }, options)) return;
   const message = `${url} does not have the history below height ${pruned_below}. Use an archive node, or set allowPruned.`;
   throw new CodedError('HEIGHT_PRUNED', message, { prunedBelow: BigInt(pruned_below) });

@@ -85,10 +85,15 @@ export const getBlock = defineRoute({
   method: 'POST',
   path: '/v1/query/block',
   summary: 'Get a block by height or hash.',
-  request: z.strictObject({
-    height: heightField,
-    hash: hashField('Block hash. If given, `height` is ignored. Extension of V1.').optional(),
-  }),
+  request: z
+    .strictObject({
+      height: heightField,
+      hash: hashField('Block hash. Use instead of `height`. Extension of V1.').optional(),
+    })
+    .refine(({ height, hash }) => height === 0n || hash === undefined, {
+      error: 'set either height or hash, not both',
+      path: ['hash'],
+    }),
   response: block,
 });
 

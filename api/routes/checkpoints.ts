@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { normalizeHex } from '#chain/encoding/hex.ts';
-import { hex, integer } from './fields.ts';
+import { blockHeight, hex, integer, optionalHeight } from './fields.ts';
 import { defineRoute } from './route.ts';
 
 /** Routes from which a relayer updates another chain's client of this one, and to which it reports a forged header. */
@@ -16,8 +16,6 @@ const protobuf = (what: string) =>
     .overwrite(normalizeHex)
     .refine((text) => text.length % 2 === 0, 'must be hex with an even number of digits')
     .describe(`${what} Hex.`);
-
-const heightField = (min: number) => z.int().min(min).transform(BigInt);
 
 export const checkpoint = z
   .object({
@@ -40,9 +38,7 @@ export const getCheckpoint = defineRoute({
   path: '/v1/ibc/checkpoint',
   summary: 'Get the checkpoint of a height: its block as a signed CometBFT header. Extension of V1.',
   request: z.strictObject({
-    height: heightField(0)
-      .prefault(0)
-      .meta({ type: 'integer', format: 'int64', minimum: 0, description: '0 means the newest complete checkpoint.' }),
+    height: optionalHeight('Default: the newest complete checkpoint.'),
   }),
   response: checkpoint,
 });
@@ -53,12 +49,7 @@ export const getCheckpointValidators = defineRoute({
   path: '/v1/ibc/validators',
   summary: "Get the validator set of a height in CometBFT's form. Extension of V1.",
   request: z.strictObject({
-    height: heightField(1).meta({
-      type: 'integer',
-      format: 'int64',
-      minimum: 1,
-      description: 'At most the next height.',
-    }),
+    height: blockHeight('At most the next height.'),
   }),
   response: z.object({
     height: integer('The requested height.'),

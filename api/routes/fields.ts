@@ -26,13 +26,23 @@ export const hashField = (what: string) =>
     .overwrite(normalizeHex)
     .describe(what);
 
-export const heightField = z
-  .int()
-  .min(0)
-  .default(0)
-  .transform(BigInt)
-  .describe('Block height. 0 means the latest committed height.')
-  .meta({ type: 'integer', format: 'int64', minimum: 0, default: 0 });
+const NOT_ZERO =
+  'must be 1 or more, or left out for the latest block. Programs and libraries of Potoroo 2.0.0 or earlier send 0: upgrade them';
+
+/** A height in a body. 0 is refused: some callers mean the genesis by it, and others the latest block. */
+export const blockHeight = (what: string) =>
+  z.int().min(1, NOT_ZERO).transform(BigInt).meta({ type: 'integer', format: 'int64', minimum: 1, description: what });
+
+/** The handler receives 0 if the request names no height. */
+export const optionalHeight = (what: string) =>
+  z
+    .int()
+    .min(1, NOT_ZERO)
+    .optional()
+    .transform((height) => BigInt(height ?? 0))
+    .meta({ type: 'integer', format: 'int64', minimum: 1, description: what });
+
+export const heightField = optionalHeight('Block height. Default: the latest.');
 
 /** A height in a query string. */
 export const queryHeight = (what: string) =>

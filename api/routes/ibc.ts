@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { IBC_KEY, IBC_TREES, IDENTIFIER, NATIVE_DENOM, VOUCHER_DENOM } from '#chain/ibc/paths.ts';
 import { decimal } from '#chain/state/record-schema.ts';
 import { checkpoint } from './checkpoints.ts';
-import { addressHeightRequest, heightField, hex, integer, listField, nextCursor, openEnum } from './fields.ts';
+import { addressHeightRequest, hex, integer, listField, nextCursor, openEnum, optionalHeight } from './fields.ts';
 import { defineRoute } from './route.ts';
 
 /** Routes for the IBC state, its proofs, and the balances of vouchers. */
@@ -31,7 +31,7 @@ export const proveIbcKeys = defineRoute({
   summary: 'Prove the presence or absence of keys in the IBC state.',
   request: z.strictObject({
     keys: listField(key, MAX_PROOF_KEYS, 'keys', 'ICS-24 paths, such as `connections/connection-0`.'),
-    height: heightField.describe('A recent height. 0 means that of the newest complete checkpoint.'),
+    height: optionalHeight('A recent height. Default: that of the newest complete checkpoint.'),
   }),
   response: z
     .object({

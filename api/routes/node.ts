@@ -79,7 +79,7 @@ const health = z
     protocol_version: z
       .int()
       .optional()
-      .describe('Protocol version of the latest block; absent while persistence is busy.'),
+      .describe('Protocol version of the latest block. A node that is not ready may omit it.'),
     network_id: z.string().describe('The ID of the network.'),
     address_prefix: z.string().describe('The prefix of its Bech32 addresses.'),
     token: z.string().optional().describe('The name of its token; absent if that is POKT.'),
@@ -88,20 +88,23 @@ const health = z
       .min(1)
       .max(100_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 1000.'),
+      .describe('As in its genesis file. A node of 2.0.0 omits it if that is 1000.'),
     block_interval_ms: z
       .int()
       .min(1)
       .max(3_600_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 500.'),
+      .describe('As in its genesis file. A node of 2.0.0 omits it if that is 500.'),
     empty_block_interval_ms: z
       .int()
       .optional()
       .describe(
-        'As in its genesis file: the longest time between two blocks of a running chain. Absent if that is 1000.',
+        'As in its genesis file: the longest time between two blocks of a running chain. A node of 2.0.0 omits it if that is 1000.',
       ),
-    params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
+    params_hash: z
+      .string()
+      .optional()
+      .describe('Changes whenever a parameter does. A node that is not ready may omit it.'),
     state_size: stateSize,
     diagnostics: z
       .boolean()
@@ -125,7 +128,7 @@ const health = z
   .meta({ title: 'Health' });
 export type Health = z.infer<typeof health>;
 
-/** What `empty_block_interval_ms` is if it is absent. */
+/** What `empty_block_interval_ms` is if a node of 2.0.0 omits it. */
 export const USUAL_EMPTY_INTERVAL_MS = 1_000;
 
 export type SignerRole = NonNullable<Health['signer_role']>;

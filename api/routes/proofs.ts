@@ -131,7 +131,12 @@ export const listValidatorChanges = defineRoute({
   path: '/v1/proof/validator_changes',
   summary: 'List the headers that changed the validator set, with their certificates. Extension of V1.',
   request: z.strictObject({
-    from: heightField.describe('The first height to search. 0 or omitted: from genesis.'),
+    from: z.int().min(0).default(0).transform(BigInt).meta({
+      type: 'integer',
+      format: 'int64',
+      minimum: 0,
+      description: 'The first height to search. Default: 0, the genesis.',
+    }),
   }),
   response: z
     .object({

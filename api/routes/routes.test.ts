@@ -35,6 +35,44 @@ test('every response accepts unknown values, except a proof', () => {
   }
 });
 
+test('a height of 0 is refused, unless it is the first of a range or names a session in a key', () => {
+  const accepting = [...ALL_ROUTES.values()].flatMap(({ path, request }) => {
+    const fields = Object.entries((request as z.ZodObject | undefined)?.shape ?? {});
+    const heights = fields.filter(([name]) => name.endsWith('height') && name !== 'from_height');
+    return heights.flatMap(([name, field]) => (field.safeParse(0).success ? `${path} ${name}` : []));
+  });
+  const keys = ['claim', 'report', 'session'].map((name) => `/v1/proof/${name} session_height`);
+  assert.deepEqual(accepting.sort(), keys);
+});
+
+test('a body with a misspelled field is refused', () => {
+  for (const { path, method, request } of ALL_ROUTES.values()) {
+    if (method !== 'POST' || request === undefined) continue;
+    const { error } = (request as z.ZodType).safeParse({ heigth: 1 });
+    assert.ok(
+      error?.issues.some(({ code }) => code === 'unrecognized_keys'),
+      path,
+    );
+  }
+});
+
+test('no response has an amount as a number', () => {
+  const names = /(?:^|_)(?:amount|balance|fee|cost|price|deposit|stake|tokens|shares|burned|paid|upokt)$/;
+  for (const { path, response } of ALL_ROUTES.values()) {
+    z.toJSONSchema(response as z.ZodType, {
+      unrepresentable: 'any',
+      override({ jsonSchema }) {
+        for (const [name, field] of Object.entries(jsonSchema.properties ?? {})) {
+          const { type, description = '' } = field as z.core.JSONSchema.JSONSchema;
+          const isAmount = names.test(name) || description.startsWith('uPOKT');
+          assert.ok(!isAmount || (type !== 'integer' && type !== 'number'), `${path} ${name}`);
+        }
+        delete jsonSchema.documentedAs;
+      },
+    });
+  }
+});
+
 test('the health of a later node is accepted, and that of a node without its network is not', () => {
   const health = { ...healthJson(), sync_state: 'dreaming' };
   assert.deepEqual(getHealth.response.parse({ ...health, mood: 'good' }), health);

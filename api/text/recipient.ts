@@ -19,6 +19,10 @@ const PROBLEMS = {
     "the address is a validator's signing key, which is kept on a server. Tokens that go there are not delegated",
 } as const;
 
+/** The problem of an address without a checksum that the chain does not know. */
+export const UNCHECKED_HEX =
+  'the address is new, and is in hex, which has no checksum. One wrong digit would go unnoticed';
+
 type RecipientKind = keyof typeof PROBLEMS;
 
 interface RecipientProblem {
@@ -117,7 +121,7 @@ function kindOf(address: string): RecipientKind | null {
 }
 
 /** Potoroo prints neither form. Mixed case counts even with a wrong EIP-55 checksum, which is no safer. */
-function isEthereumForm(text: string): boolean {
+export function isEthereumForm(text: string): boolean {
   return /^0x/i.test(text) || (/[a-f]/.test(text) && /[A-F]/.test(text));
 }
 

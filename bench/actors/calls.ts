@@ -1,20 +1,20 @@
-/** The CPU time of a call to one thread, beside that of piscina and comlink. */
+/** The CPU time of a call to one thread, beside that of piscina, tinypool and comlink. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { endlessLoop } from '../cluster/under-load.ts';
 import { ROOT } from '../support/measure.ts';
 import { versionOfCheckout } from '../support/options.ts';
-import { type Comparison, compare, summarize } from './comparison.ts';
-import type { Sample } from './sample.ts';
-import { WORKLOADS } from './workloads.ts';
+import { type Comparison, compare, rowOf } from './comparison.ts';
+import type { Sample, StageTime } from './sample.ts';
+import { WORKLOADS, type Workload } from './workloads.ts';
 
-const SAMPLE = fileURLToPath(import.meta.resolve('./sample.js'));
+const SAMPLE = fileURLToPath(import.meta.resolve('./sample.ts'));
 const SAMPLE_TIMEOUT_MS = 600_000;
-const START = 'start and first call, ms';
 
 export function canRun(workload: string): boolean {
   if (WORKLOADS[workload]!.machine !== 'one core' || spawnSync('taskset', ['--version']).status === 0) return true;
@@ -45,7 +45,7 @@ function otherBuild(checkout: string): Column {
   return { title, library: 'potoroo', bundle: pathToFileURL(path).href };
 }
 
-function sample({ library, bundle }: Column, workload: string, calls: number): Sample {
+function sample({ library, bundle }: Column, workload: string, calls: number): Sample | null {
   const env = { ...process.env, ACTORS_BUNDLE: bundle };
   const options = { env, encoding: 'utf8', timeout: SAMPLE_TIMEOUT_MS } as const;
   const { machine } = WORKLOADS[workload]!;
@@ -59,37 +59,88 @@ function sample({ library, bundle }: Column, workload: string, calls: number): S
   }
 }
 
-export function measureCalls(
-  workloads: readonly string[],
-  flags: { runs: number; calls: number; beside: string | undefined },
-): Comparison {
-  const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
-  const peers = [dependency('piscina'), dependency('comlink')];
-  const columns = [own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
+/** A large body also goes to a pool of one. The peers have no such second way, so both rows have their samples. */
+function inPool(column: Column): Column {
+  return column.library === 'potoroo' ? { ...column, library: 'potoroo-pool' } : column;
+}
 
+interface Measured {
+  readonly workload: Workload;
+  readonly column: Column;
+  readonly sample: Sample;
+}
+
+function takeSamples(
+  names: readonly string[],
+  columns: readonly Column[],
+  flags: { runs: number; calls: number },
+): Measured[] {
   // Fills the file and code caches.
   for (const column of columns) sample(column, 'serial', 1);
-  const figures: { row: string; column: Column; value: number }[] = [];
+  const pools = columns.filter(({ library }) => library === 'potoroo').map(inPool);
+  const measured: Measured[] = [];
   for (let run = 0; run < flags.runs; run += 1) {
-    for (const workload of workloads) {
-      for (const column of run % 2 === 0 ? columns : columns.toReversed()) {
-        const { startMs, callUs } = sample(column, workload, flags.calls);
-        const { title, machine } = WORKLOADS[workload]!;
-        figures.push({ row: title, column, value: callUs });
-        if (machine === undefined) figures.push({ row: START, column, value: startMs });
+    for (const name of names) {
+      const workload = WORKLOADS[name]!;
+      const turns = workload.large ? [...pools, ...columns] : columns;
+      for (const column of run % 2 === 0 ? turns : turns.toReversed()) {
+        const result = sample(column, name, flags.calls);
+        if (result !== null) measured.push({ workload, column, sample: result });
       }
     }
   }
+  return measured;
+}
 
-  const rows = [...workloads.map((workload) => WORKLOADS[workload]!.title), START].map((row) => {
-    const libraries = columns.map((column) =>
-      summarize(
-        column.title,
-        figures.filter((figure) => figure.row === row && figure.column === column).map(({ value }) => value),
-      ),
-    );
-    const best = Math.min(...libraries.slice(-peers.length).map(({ median }) => median));
-    return { row, libraries, beside_peers: Number((libraries[0]!.median / best).toFixed(2)) };
+/** A row of the table: which samples it has, and which of their figures. */
+interface Figure {
+  readonly title: string;
+  readonly isPooled?: boolean;
+  has(workload: Workload): boolean;
+  read(sample: Sample): number;
+}
+
+const START: Figure = {
+  title: 'start and first call, ms',
+  has: ({ machine, large }) => machine === undefined && large === undefined,
+  read: ({ startMs }) => startMs,
+};
+
+function figuresOf(workload: Workload): Figure[] {
+  const { title, stages, large } = workload;
+  const units: [string, keyof StageTime][] = [['µs', 'cpuUs']];
+  if (large === 'transferred') units.push(['elapsed µs', 'elapsedUs']);
+  return stages.flatMap(({ label }, stage) =>
+    (label === undefined ? [] : units).flatMap(([unit, field]) =>
+      (large ? [false, true] : [false]).map((isPooled) => ({
+        title: `${title}, ${label}${isPooled ? ', in a pool' : ''}, ${unit}`,
+        isPooled,
+        has: (other: Workload) => other === workload,
+        read: (sample: Sample) => sample.stages[stage]![field],
+      })),
+    ),
+  );
+}
+
+export function measureCalls(
+  names: readonly string[],
+  flags: { runs: number; calls: number; beside: string | undefined },
+): Comparison {
+  const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
+  const peers = ['piscina', 'tinypool', 'comlink'].map(dependency);
+  const columns = [own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
+  const measured = takeSamples(names, columns, flags);
+  const workloads = names.map((name) => WORKLOADS[name]!);
+  const figures = [...workloads.flatMap(figuresOf), ...(workloads.some(START.has) ? [START] : [])];
+  const rows = figures.map(({ title, isPooled, has, read }) => {
+    const cells = (isPooled ? columns.map(inPool) : columns).map((column) => ({
+      library: column.title,
+      isPeer: peers.includes(column),
+      samples: measured
+        .filter((one) => has(one.workload) && isDeepStrictEqual(one.column, column))
+        .map((one) => read(one.sample)),
+    }));
+    return rowOf(title, cells, Math.min);
   });
   return compare('CPU time of the whole process for an echo on one worker thread', rows);
 }

@@ -13,13 +13,14 @@ const CALLERS = 256;
 const LIBRARIES: Readonly<Record<string, () => Promise<{ startPool(tasks: number): JobPool | Promise<JobPool> }>>> = {
   potoroo: () => import('./potoroo-pool.ts'),
   piscina: () => import('./piscina.ts'),
+  tinypool: () => import('./tinypool.ts'),
 };
 
 const [library, workload, calls, stepsPerMs, tasksPerWorker] = process.argv.slice(2) as [string, string, ...string[]];
-const { workMs, share } = POOL_WORKLOADS[workload]!;
-const jobs = Math.ceil(Number(calls) * share);
+const { workMs, warmUpShare, share } = POOL_WORKLOADS[workload]!;
 
-async function measure(pool: JobPool): Promise<PoolSample> {
+async function measure(pool: JobPool, share: number): Promise<PoolSample> {
+  const jobs = Math.ceil(Number(calls) * share);
   const [before, startMs] = [process.cpuUsage(), performance.now()];
   let next = 0;
   const callers = Array.from({ length: CALLERS }, async () => {
@@ -31,8 +32,7 @@ async function measure(pool: JobPool): Promise<PoolSample> {
 }
 
 const pool = await (await LIBRARIES[library]!()).startPool(Number(tasksPerWorker));
-// The first pass is the warm-up.
-await measure(pool);
-const sample = await measure(pool);
+await measure(pool, warmUpShare);
+const sample = await measure(pool, share);
 await pool.stop();
 process.stdout.write(`${JSON.stringify(sample)}\n`);

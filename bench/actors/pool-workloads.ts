@@ -14,7 +14,8 @@ interface PoolWorkload {
   readonly title: string;
   /** The CPU time of a job, by its position. */
   workMs(index: number): number;
-  /** Scales the number of jobs, so that the workloads take similar times. */
+  /** The jobs before the measurement, and those in it, as multiples of `--calls`. */
+  readonly warmUpShare: number;
   readonly share: number;
 }
 
@@ -34,11 +35,12 @@ export function measureStepsPerMs(): number {
 }
 
 export const POOL_WORKLOADS: Readonly<Record<string, PoolWorkload>> = {
-  'pool-empty': { title: 'no work', workMs: () => 0, share: 25 },
-  'pool-1ms': { title: '1 ms', workMs: () => 1, share: 0.4 },
+  'pool-empty': { title: 'no work', workMs: () => 0, warmUpShare: 8, share: 4 },
+  'pool-1ms': { title: '1 ms', workMs: () => 1, warmUpShare: 0.03, share: 0.12 },
   'pool-mixed': {
     title: 'mixed lengths',
     workMs: (index) => (index % 100 === 37 ? 50 : index % 10 === 3 ? 1 : 0),
-    share: 0.6,
+    warmUpShare: 0.03,
+    share: 0.3,
   },
 };

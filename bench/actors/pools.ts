@@ -1,17 +1,19 @@
-/** The throughput of a pool, beside that of piscina in each of its useful settings. */
+/** The throughput of a pool, beside that of piscina and tinypool in each of their useful settings. */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { type Comparison, compare, summarize } from './comparison.ts';
+import { type Comparison, compare, rowOf } from './comparison.ts';
 import type { PoolSample } from './pool-sample.ts';
 import { measureStepsPerMs, POOL_WORKLOADS } from './pool-workloads.ts';
 
-const SAMPLE = fileURLToPath(import.meta.resolve('./pool-sample.js'));
+const SAMPLE = fileURLToPath(import.meta.resolve('./pool-sample.ts'));
 const SAMPLE_TIMEOUT_MS = 600_000;
 
-/** `tasks` is piscina's `concurrentTasksPerWorker`. Above 1, a job may wait behind a slow one. */
+/** `tasks` is a peer's `concurrentTasksPerWorker`. Above 1, a job may wait behind a slow one. */
 const COLUMNS = [
   { title: '`potoroo/actors`', library: 'potoroo', tasks: 0 },
-  ...[1, 4, 128].map((tasks) => ({ title: `piscina, ${tasks} per worker`, library: 'piscina', tasks })),
+  ...['piscina', 'tinypool'].flatMap((library) =>
+    [1, 128].map((tasks) => ({ title: `${library}, ${tasks} per worker`, library, tasks })),
+  ),
 ];
 
 const FIGURES = [
@@ -36,16 +38,12 @@ export function measurePools(
   }
   const rows = FIGURES.flatMap(({ field, unit, best }) =>
     workloads.map((workload) => {
-      const libraries = COLUMNS.map(({ title }) => {
-        const own = samples.filter((sample) => sample.workload === workload && sample.title === title);
-        return summarize(
-          title,
-          own.map((sample) => sample[field]),
-        );
-      });
-      const [own, ...peers] = libraries.map(({ median }) => median);
-      const row = `${POOL_WORKLOADS[workload]!.title}, ${unit}`;
-      return { row, libraries, beside_peers: Number((own! / best(...peers)).toFixed(2)) };
+      const cells = COLUMNS.map(({ title, library }) => ({
+        library: title,
+        isPeer: library !== 'potoroo',
+        samples: samples.filter((one) => one.workload === workload && one.title === title).map((one) => one[field]),
+      }));
+      return rowOf(`${POOL_WORKLOADS[workload]!.title}, ${unit}`, cells, best);
     }),
   );
   return compare('A pool with one thread for each core, and 256 callers', rows);

@@ -1,15 +1,30 @@
-import { type Echo, echo } from './workloads.ts';
+import { type Bytes, type Echo, echo, type Library } from './workloads.ts';
 
-const { defineActor, defineProtocol, request, supervise }: typeof import('#runtime/index.ts') = await import(
+type Current = typeof import('#runtime/index.ts');
+/** The release that `--beside` names may have no `transfer`. */
+type Actors = Omit<Current, 'transfer'> & Partial<Pick<Current, 'transfer'>>;
+
+const { defineActor, defineProtocol, request, supervise, transfer }: Actors = await import(
   process.env.ACTORS_BUNDLE ?? 'potoroo/actors'
 );
 
-const protocol = defineProtocol('echo', { ask: { echo: request<object, object>() } });
+const protocol = defineProtocol('echo', { ask: { echo: request<object, object>(), move: request<Bytes, Bytes>() } });
 
-export default defineActor({ protocol, start: () => ({ ask: { echo } }) });
+export default defineActor({ protocol, start: () => ({ ask: { echo, move: moved } }) });
 
-export async function start(): Promise<Echo> {
-  const system = await supervise([{ protocol, module: import.meta.url }]);
-  const peer = system.peer(protocol);
-  return { call: (body) => peer.ask('echo', body), stop: () => system.stop() };
+function moved({ bytes }: Bytes): Bytes {
+  return { bytes: transfer!(bytes) };
+}
+
+/** @param options of the child */
+export function libraryOf(options: { pool?: { size: number } }): Library {
+  const start = async (isMoving: boolean): Promise<Echo> => {
+    const system = await supervise([{ protocol, module: import.meta.url, ...options }]);
+    const peer = system.peer(protocol);
+    const call: Echo['call'] = isMoving
+      ? (body) => peer.ask('move', moved(body as Bytes))
+      : (body) => peer.ask('echo', body);
+    return { call, stop: () => system.stop() };
+  };
+  return { start: () => start(false), startTransfers: () => transfer && start(true) };
 }

@@ -36,20 +36,16 @@ function simulateRow(nodes: number, [method, name]: (typeof METHODS)[number], fa
 /** The run with the median CPU time. */
 async function measureSockets(nodes: number, mode: 'always' | 'off') {
   console.error(`${nodes} hosts with p2p.tree = ${mode}`);
-  const mesh = await SocketMesh.start(nodes, mode);
-  try {
-    const runs: SocketOutcome[] = [];
-    for (let run = 0; run < SOCKET_RUNS; run++) runs.push(await mesh.broadcast(DEFAULT_LINKS.sizeBytes));
-    runs.sort((a, b) => a.cpu_ms - b.cpu_ms);
-    return { nodes, name: mode === 'off' ? 'direct' : 'RainTree', ...runs[SOCKET_RUNS >> 1]! };
-  } finally {
-    await mesh.stop();
-  }
+  await using mesh = await SocketMesh.start(nodes, mode);
+  const runs: SocketOutcome[] = [];
+  for (let run = 0; run < SOCKET_RUNS; run++) runs.push(await mesh.broadcast(DEFAULT_LINKS.sizeBytes));
+  runs.sort((a, b) => a.cpu_ms - b.cpu_ms);
+  return { nodes, name: mode === 'off' ? 'direct' : 'RainTree', ...runs[SOCKET_RUNS >> 1]! };
 }
 
 async function simulateBlockBytes(nodes: number): Promise<number> {
   console.error(`consensus of ${nodes} validators`);
-  const args = [join(ROOT, 'dist/test/simulators/consensus/run.js'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS];
+  const args = [join(ROOT, 'test/simulators/consensus/run.ts'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout).bytes_per_node_and_block;
 }

@@ -5,7 +5,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { decodeBlock } from '#actors/byron/chain/block.ts';
 import { splitBlocks } from '#actors/byron/chain/block-stream.ts';
 import { readGenesis } from '#actors/byron/chain/genesis.ts';
@@ -106,7 +105,7 @@ function tableOf(rows: readonly Row[]): string {
 }
 
 const epoch = files('epoch', makeChain(EPOCH_BLOCKS, 0));
-const memoryScript = fileURLToPath(new URL('./memory.js', import.meta.url));
+const memoryScript = join(import.meta.dirname, 'memory.ts');
 const { objects, memory_mb } = JSON.parse(
   execFileSync(process.execPath, [memoryScript, ...epoch], { encoding: 'utf8' }),
 );

@@ -65,4 +65,8 @@ export class Driver {
   close(): void {
     void this.#load?.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

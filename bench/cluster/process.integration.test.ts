@@ -24,7 +24,7 @@ test('a frozen program and its child still shut down gracefully', LINUX, async (
 
 test('a frozen program ends when the benchmark is killed', LINUX, async (t) => {
   const script = `
-    import { freeze, startTethered } from '${new URL('./process.js', import.meta.url)}';
+    import { freeze, startTethered } from '${new URL('./process.ts', import.meta.url)}';
     const program = startTethered(['cat'], process.argv[1]);
     freeze([program]);
     console.log('frozen ' + program.pid);`;

@@ -43,6 +43,10 @@ export class Readers {
     for (const connection of this.#connections) connection.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   async #run(url: string, node: number, query: Query): Promise<void> {
     const connection = new Connection(url);
     this.#connections.push(connection);

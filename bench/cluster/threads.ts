@@ -45,10 +45,7 @@ export function sumByName(entries: readonly (readonly [string, number])[]): Reco
   return Object.fromEntries([...sums].filter(([, total]) => total > 0).sort(([, a], [, b]) => b - a));
 }
 
-/**
- * Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age.
- * Helpers 2 to 5 collect garbage and compile code for all threads.
- */
+/** Node.js and the actors name their threads. Those of a Go program have the name of the process, so are numbered by age. */
 function threadsOf(pid: number): Thread[] {
   const ids = unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
   const read = (id: number, file: string): string => readProc(`${pid}/task/${id}/${file}`).trim();

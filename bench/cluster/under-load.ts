@@ -29,14 +29,10 @@ export async function measureUnderLoad(
   rate: Rate,
   { workload, pending, window: { from, to }, sentBytes }: Run,
 ): Promise<LoadMetrics> {
-  const driver = rate === 0 ? null : new Driver(network, workload.supply());
-  try {
-    await driver?.start(rate, rate === 'max' ? pending : undefined);
-    await sleep(1_000 * from);
-    return await measureWindow(network, driver, to - from, sentBytes);
-  } finally {
-    driver?.close();
-  }
+  using driver = rate === 0 ? null : new Driver(network, workload.supply());
+  await driver?.start(rate, rate === 'max' ? pending : undefined);
+  await sleep(1_000 * from);
+  return await measureWindow(network, driver, to - from, sentBytes);
 }
 
 /** A CPU-bound process that exits with this one. It runs in its own session, like the validators. */

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '#local-network/files.ts';
-import { waitUntilRunning } from '#nodes/actor-wait.ts';
 import { AdminClient } from '#nodes/admin.ts';
+import { killActor, waitForRecovery } from '#nodes/kill-actor.ts';
 import { LIMIT_MS } from '#test/support/command.ts';
 import { NODE_EXITED } from './network.ts';
 import type { Problem } from './sample.ts';
@@ -14,9 +14,9 @@ export function keepCrashing(validators: readonly NodeStatus[], tally: Tally): P
   return tally.repeat(RECOVERY, EVERY_MS, async (turn) => {
     const admin = new AdminClient(validators[turn % validators.length]!.home);
     const actors = await admin.status();
-    const { name, incarnation: after } = actors[Math.floor(turn / validators.length) % actors.length]!;
-    await admin.kill(name, 'throw');
-    await waitUntilRunning(admin, name, { after, limitMs: LIMIT_MS });
+    const { name } = actors[Math.floor(turn / validators.length) % actors.length]!;
+    const { victim } = await killActor(admin, name, 'throw');
+    await waitForRecovery(admin, victim, LIMIT_MS);
     tally.count('crashes');
   });
 }

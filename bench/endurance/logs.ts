@@ -1,5 +1,6 @@
-import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { existsSync, fstatSync, readSync } from 'node:fs';
 import { isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import type { Problem } from './sample.ts';
 
 const DETAIL_CHARACTERS = 500;
@@ -65,16 +66,12 @@ export class LogWatcher {
     const path = `${this.#directory}/${name}`;
     if (!existsSync(path)) return [];
     const offset = this.#offsets.get(name) ?? 0;
-    const file = openSync(path, 'r');
-    try {
-      const bytes = Buffer.alloc(Math.max(0, fstatSync(file).size - offset));
-      readSync(file, bytes, 0, bytes.length, offset);
-      const length = bytes.lastIndexOf('\n') + 1;
-      this.#offsets.set(name, offset + length);
-      return bytes.toString('utf8', 0, length).split('\n').filter(Boolean);
-    } finally {
-      closeSync(file);
-    }
+    using file = openForReading(path);
+    const bytes = Buffer.alloc(Math.max(0, fstatSync(file.fd).size - offset));
+    readSync(file.fd, bytes, 0, bytes.length, offset);
+    const length = bytes.lastIndexOf('\n') + 1;
+    this.#offsets.set(name, offset + length);
+    return bytes.toString('utf8', 0, length).split('\n').filter(Boolean);
   }
 }
 

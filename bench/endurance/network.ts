@@ -20,7 +20,7 @@ export const SNAPSHOT_THRESHOLD_BLOCKS = 200;
 const FIRST_HEIGHT = 5;
 /** Enough for the default replay window and two snapshots. */
 const PLAIN_RETENTION_BLOCKS = 2_000;
-const PRELOAD = new URL('./collect-garbage.js', import.meta.url);
+const PRELOAD = new URL('./collect-garbage.ts', import.meta.url);
 /** A sixth of the samples then follows a collection, which is enough for their floor. */
 const COLLECT_MS = 60_000;
 /** At their highest rate of blocks, nodes leave tens of MB of dead buffers in a minute. */

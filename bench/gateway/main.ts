@@ -72,29 +72,24 @@ function withRatios([own, ...others]: number[]): string[] {
   return [String(own), ...others.map((other) => `${other} (${(own! / other).toFixed(2)})`)];
 }
 
-const processes = new Processes();
-try {
-  const urls = [(await processes.startPlain()).url, (await processes.startPlain()).url];
-  const [starts, servers]: [number[][], Record<string, Server>] = [[], {}];
-  process.stderr.write('measuring starts\n');
-  for (const checkout of Object.values(CHECKOUTS)) starts.push(await measureStart(processes, checkout, urls));
-  for (const [name, checkout] of Object.entries(CHECKOUTS))
-    servers[name] = await startGateway(processes, checkout, urls, temporaryDirectory());
-  servers['plain proxy'] = await processes.startPlain(urls[0]!);
-  const nginx = await startNginx(processes, urls);
-  if (nginx === undefined) process.stderr.write('nginx is left out, because it is not installed\n');
-  const calls = await measureCalls({ ...servers, ...(nginx && { nginx }) });
-  const tableOf = (title: string, read: (figures: Figures) => number): string =>
-    table(
-      [title, ...calls[0]!.map(({ name }) => name)],
-      LOADS.map(({ name }, i) => [name, ...withRatios(calls[i]!.map(read))]),
-    );
-  const startRows = [
-    'First answer in a new directory, ms',
-    'First answer after a restart, ms',
-    'Idle memory (PSS), MB',
-  ];
-  const text = `# gateway local
+await using processes = new Processes();
+const urls = [(await processes.startPlain()).url, (await processes.startPlain()).url];
+const [starts, servers]: [number[][], Record<string, Server>] = [[], {}];
+process.stderr.write('measuring starts\n');
+for (const checkout of Object.values(CHECKOUTS)) starts.push(await measureStart(processes, checkout, urls));
+for (const [name, checkout] of Object.entries(CHECKOUTS))
+  servers[name] = await startGateway(processes, checkout, urls, temporaryDirectory());
+servers['plain proxy'] = await processes.startPlain(urls[0]!);
+const nginx = await startNginx(processes, urls);
+if (nginx === undefined) process.stderr.write('nginx is left out, because it is not installed\n');
+const calls = await measureCalls({ ...servers, ...(nginx && { nginx }) });
+const tableOf = (title: string, read: (figures: Figures) => number): string =>
+  table(
+    [title, ...calls[0]!.map(({ name }) => name)],
+    LOADS.map(({ name }, i) => [name, ...withRatios(calls[i]!.map(read))]),
+  );
+const startRows = ['First answer in a new directory, ms', 'First answer after a restart, ms', 'Idle memory (PSS), MB'];
+const text = `# gateway local
 
 \`npm run bench -- gateway${baseline === undefined ? '' : ' --baseline CHECKOUT'}\` on ${describeMachine()}
 
@@ -107,7 +102,4 @@ ${table(
   ['', ...Object.keys(CHECKOUTS)],
   startRows.map((name, i) => [name, ...withRatios(starts.map((figures) => figures[i]!))]),
 )}`;
-  writeResult(out, 'gateway', { calls, starts }, text);
-} finally {
-  await processes.end();
-}
+writeResult(out, 'gateway', { calls, starts }, text);

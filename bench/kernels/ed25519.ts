@@ -29,13 +29,15 @@ interface Signed extends SignedMessage {
   readonly key: KeyObject;
 }
 
-/** Keys are derived from seeds, because Node 20 can deadlock when it exports a key that it generated. */
 function signed(count: number, signers = count): Signed[] {
   const known = Array.from({ length: signers }, () => {
     const seed = new Uint8Array(randomBytes(32));
     const publicKey = publicKeyOf(seed);
-    const x = Buffer.from(publicKey).toString('base64url');
-    return { seed, publicKey, key: createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' }) };
+    return {
+      seed,
+      publicKey,
+      key: createPublicKey({ key: publicKey, format: 'raw-public', asymmetricKeyType: 'ed25519' }),
+    };
   });
   return Array.from({ length: count }, (_, i) => {
     const { seed, publicKey, key } = known[i % signers]!;

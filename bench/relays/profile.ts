@@ -61,7 +61,7 @@ function functionNameOf({ url, functionName, lineNumber, columnNumber }: Runtime
 
 function sourceMapOf(path: string): SourceMap | undefined {
   const file = `${path}.map`;
-  if (!sourceMaps.has(path))
-    sourceMaps.set(path, existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : undefined);
-  return sourceMaps.get(path);
+  return sourceMaps.getOrInsertComputed(path, () =>
+    existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : undefined,
+  );
 }

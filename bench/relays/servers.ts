@@ -1,8 +1,8 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { MALLOC_SETTINGS } from '#nodes/malloc.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
 
-const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
+const PLAIN = join(import.meta.dirname, 'plain.ts');
 
 export interface Server {
   readonly url: string;
@@ -27,5 +27,9 @@ export class Processes {
 
   async end(): Promise<void> {
     for (const child of this.#children) await child.end();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.end();
   }
 }

@@ -114,7 +114,7 @@ export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
   try {
     await writeHome(first, genesis, ports[0], []);
     await writeHome(second, genesis, ports[1], [`/ip4/127.0.0.1/tcp/${ports[0].p2p}`]);
-    const filling = fork(new URL('./fill.js', import.meta.url), [first, String(maxBytes), String(FILL_BLOCKS)]);
+    const filling = fork(new URL('./fill.ts', import.meta.url), [first, String(maxBytes), String(FILL_BLOCKS)]);
     if ((await once(filling, 'close'))[0] !== 0) throw new Error('the state could not be filled');
     await acceptStagedVotes(first);
     const height = 'potoroo_persistence_height';

@@ -38,7 +38,7 @@ export function chooseComparison(flags: Pair<string | undefined> & { node: strin
 /** Returns its checkout. A child process builds it, so that the build's output stays out of the report. */
 function buildLatestRelease(): string {
   const { commit } = LATEST_RELEASE;
-  const script = `(await import('./dist/test/e2e/releases.js')).buildRelease('${commit}')`;
+  const script = `(await import('./test/e2e/releases.ts')).buildRelease('${commit}')`;
   try {
     execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: ROOT, stdio: ['ignore', 2, 2] });
   } catch {

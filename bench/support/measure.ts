@@ -1,12 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { buildCommit } from '#runtime/io/process/build-commit.ts';
 import { version, versionWithCommit } from '#runtime/io/process/version.ts';
 
-/** The repository root, relative to the compiled file. */
-export const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
+/** The repository root. */
+export const ROOT = join(import.meta.dirname, '../..');
 
 /** The machine that produced a result. Figures from different machines are not comparable. */
 const MACHINE = {

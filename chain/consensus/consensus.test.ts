@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sign } from '#wasm/ed25519/ed25519.ts';
 import { toHex } from '../encoding/hex.ts';
 import { TEST_NETWORK, testQc, testValidators } from '../testing/fixtures.ts';
@@ -101,7 +101,7 @@ test('everything that a signature must cover changes the signed bytes', () => {
   assert.equal(signed.size, changes.length);
 });
 
-test('any well-formed message round-trips through its encoding', () => {
+test('any well-formed message round-trips through its encoding', async () => {
   const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
   const common = {
     height: fc.bigInt(1n, 2n ** 64n - 1n),
@@ -111,7 +111,7 @@ test('any well-formed message round-trips through its encoding', () => {
     networkId: fc.constant(TEST_NETWORK),
   };
   const vote = fc.record({ ...common, step: fc.constantFrom(STEP_PREPARE, STEP_COMMIT), blockHash: bytes(32) });
-  fc.assert(
+  await fc.assert(
     fc.property(vote, (fields) => {
       const message = { ...fields, type: MESSAGE_VOTE, block: null, justify: null, proof: null, timeout: null };
       assert.deepEqual(decodeConsensusMessage(encodeConsensusMessage(message)), message);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 import { sha512 } from '#wasm/hash/hash.ts';
 import { craftedProof, mapToCurve } from '#wasm/testing/plain-ecvrf.ts';
@@ -84,9 +84,9 @@ for (const [i, { seed, publicKey, alpha, h, u, v, proof, output }] of VECTORS.en
   });
 }
 
-test('proving with the seed and verifying with the public key give the same output', () => {
+test('proving with the seed and verifying with the public key give the same output', async () => {
   const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(seed, fc.uint8Array({ maxLength: 300 }), (secret, alpha) => {
       const proof = vrfProve(secret, alpha);
       assert.equal(proof.length, VRF_PROOF_BYTES);
@@ -119,13 +119,13 @@ test('a proof is bound to one key and one input', () => {
   assert.equal(vrfVerify(KEY, ALPHA.subarray(1), PROOF), null);
 });
 
-test('a malformed key or proof returns null and never throws', () => {
+test('a malformed key or proof returns null and never throws', async () => {
   const anything = fc.oneof(
     fc.uint8Array({ maxLength: 100 }),
     fc.uint8Array({ minLength: VRF_PROOF_BYTES, maxLength: VRF_PROOF_BYTES }),
     fc.uint8Array({ minLength: 32, maxLength: 32 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anything, anything, anything, (key, alpha, proof) => {
       assert.equal(vrfVerify(key, alpha, proof), null);
       assert.equal(vrfVerify(KEY, ALPHA, proof), null);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../encoding/hex.ts';
 import { drawLeader, epochSchedule } from './epoch-schedule.ts';
 import { validatorSet } from './validators.ts';
@@ -29,10 +29,10 @@ test('the turns of an epoch follow its weights, and not the current powers', () 
   assert.deepEqual(tenths, [1, 2, 7, 0]);
 });
 
-test('a validator keeps its turns, whoever else leaves, joins, is absent or changes its stake', () => {
+test('a validator keeps its turns, whoever else leaves, joins, is absent or changes its stake', async () => {
   const weights = fc.array(weight, { minLength: 2, maxLength: 8 });
   const powers = fc.array(fc.oneof(weight, fc.constant(0n)), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(weights, powers, fc.array(fc.nat(8), { maxLength: 3 }), (before, after, absent) => {
       fc.pre(after.some((power) => power > 0n));
       const [planned, actual] = [leadersOf(before, before), leadersOf(before, after, absent)];
@@ -55,9 +55,9 @@ test('the first four rounds have different leaders that are present, and open ro
   assert.equal(leadersOf([1n], [1n], [0])(1, 3), 0, 'if nobody is eligible, the whole set is');
 });
 
-test('a quorum soon leads an open round, however much weight a dead validator has', () => {
+test('a quorum soon leads an open round, however much weight a dead validator has', async () => {
   const [weights, powers] = [fc.array(weight, { minLength: 1, maxLength: 4 }), fc.bigInt(1n, 3n)];
-  fc.assert(
+  await fc.assert(
     fc.property(weights, fc.oneof(powers, weight), (before, power) => {
       const leader = leadersOf(before, [power, power, power, power]);
       assert.ok(range(60, 4).some((round) => leader(1, round) !== 0));

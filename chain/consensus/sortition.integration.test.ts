@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha512 } from '#wasm/hash/hash.ts';
 import { compareBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { testValidators } from '../testing/fixtures.ts';
@@ -108,7 +108,7 @@ test('an invalid election is rejected', () => {
   }
 });
 
-test('the weight matches exact rational arithmetic, except where the output is within 2^-170 of a step', () => {
+test('the weight matches exact rational arithmetic, except where the output is within 2^-170 of a step', async () => {
   const small = fc
     .record({
       expected: fc.integer({ min: 1, max: MAX_EXPECTED_CANDIDATES }),
@@ -116,7 +116,7 @@ test('the weight matches exact rational arithmetic, except where the output is w
       trials: fc.bigInt(0n, 59n),
     })
     .map(({ trials, ...rest }) => ({ ...rest, stake: 1n + (trials % rest.totalStake) }));
-  fc.assert(
+  await fc.assert(
     fc.property(small, ({ expected, totalStake, stake }) => {
       const [hits, of] = 2n * BigInt(expected) < totalStake ? [BigInt(expected), totalStake] : [1n, 2n];
       const steps = exactSteps(stake, hits, of);
@@ -160,10 +160,10 @@ test('zero stake has zero weight', () => {
   assert.equal(candidateWeight(outputAt(ONE - 1n), 0n, 15_000_000_000n, EXPECTED_CANDIDATES), 0);
 });
 
-test('for the same output, more stake never gives less weight', () => {
+test('for the same output, more stake never gives less weight', async () => {
   const total = 60_000_000_000n;
   const stake = fc.bigInt(0n, total);
-  fc.assert(
+  await fc.assert(
     fc.property(stake, stake, fc.uint8Array({ minLength: 64, maxLength: 64 }), (a, b, beta) => {
       const [less, more] = a < b ? [a, b] : [b, a];
       assert.ok(candidateWeight(beta, less, total, 7) <= candidateWeight(beta, more, total, 7));
@@ -298,9 +298,9 @@ function mostOff(turns: number): number {
   return 3 + 3.6 * Math.log(turns);
 }
 
-test('in any sequence of turns, each validator leads in proportion to its stake', () => {
+test('in any sequence of turns, each validator leads in proportion to its stake', async () => {
   const height = fc.bigInt(0n, 2n ** 64n - 1_000n);
-  fc.assert(
+  await fc.assert(
     fc.property(ring, height, fc.integer({ min: 1, max: 400 }), (validators, start, turns) => {
       const total = validators.reduce((sum, { stake }) => sum + stake, 0n);
       const led = new Map<StakedValidator, number>(validators.map((validator) => [validator, 0]));
@@ -340,8 +340,8 @@ test('validators with equal stake each get a turn, as in plain round robin', () 
   }
 });
 
-test('the next round has a different leader if no validator has 38 % of the stake', () => {
-  fc.assert(
+test('the next round has a different leader if no validator has 38 % of the stake', async () => {
+  await fc.assert(
     fc.property(
       ring,
       fc.bigInt(0n, 2n ** 64n - 1n),
@@ -356,8 +356,8 @@ test('the next round has a different leader if no validator has 38 % of the stak
   );
 });
 
-test('the order of the validators does not matter, and the input list is not modified', () => {
-  fc.assert(
+test('the order of the validators does not matter, and the input list is not modified', async () => {
+  await fc.assert(
     fc.property(ring, fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(), (validators, height, round) => {
       const before = [...validators];
       const leader = weightedRoundRobin(validators, height, round);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sign } from '#wasm/ed25519/ed25519.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { TEST_NETWORK, type TestValidator, testValidators } from '../testing/fixtures.ts';
@@ -50,9 +50,9 @@ test('too few signatures, unknown signers, other rounds and forged signatures ar
   assert.throws(() => encodeTimeoutCertificate({ ...good, entries: [] }), { code: 'TIMEOUT_MALFORMED' });
 });
 
-test('any flipped bit gives a different certificate or an invalid one', () => {
+test('any flipped bit gives a different certificate or an invalid one', async () => {
   const bytes = encodeTimeoutCertificate(certificate(validators));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length * 8 - 1), (bit) => {
       const flipped = bytes.slice();
       flipped[bit >> 3]! ^= 1 << (bit & 7);

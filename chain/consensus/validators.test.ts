@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import type { Actor } from '../state/actor.ts';
 import { testValidators } from '../testing/fixtures.ts';
@@ -29,10 +29,10 @@ test('an empty set and a set with a duplicate address are rejected', () => {
   assert.throws(() => validatorSet([validator!, validator!]), { code: 'VALIDATORS_INVALID' });
 });
 
-test('a quorum is more than two thirds of the voting power, counting duplicate voters once', () => {
+test('a quorum is more than two thirds of the voting power, counting duplicate voters once', async () => {
   const powers = fc.array(fc.bigInt({ min: 1n, max: 2n ** 64n }), { minLength: 1, maxLength: 12 });
-  fc.assert(
-    fc.property(powers, fc.infiniteStream(fc.boolean()), (list, chosen) => {
+  await fc.assert(
+    fc.property(powers, fc.iterator(fc.boolean(), { minLength: 12 }), (list, chosen) => {
       const validators = testValidators(list.length).map((one, i) => ({ ...one, power: list[i]! }));
       const set = validatorSet(validators);
       const ballots = validators.filter(() => chosen.next().value);

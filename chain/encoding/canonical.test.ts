@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../blocks/block.ts';
 import { decodeCertificate, encodeCertificate } from '../consensus/certificate.ts';
 import {
@@ -174,9 +174,9 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     assert.throws(() => again(new Uint8Array(20_000_000)), { code: `${prefix}_TOO_LARGE` });
   });
 
-  test(`${name}: corrupted bytes fail with a listed error code or are themselves canonical`, () => {
+  test(`${name}: corrupted bytes fail with a listed error code or are themselves canonical`, async () => {
     const damage = fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([at, bits]) => {
         const damaged = bytes.slice();
         damaged[at]! ^= bits;
@@ -190,8 +190,8 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     );
   });
 
-  test(`${name}: random bytes fail with a listed error code`, () => {
-    fc.assert(
+  test(`${name}: random bytes fail with a listed error code`, async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
         assert.throws(
           () => again(noise),

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { Chain } from '#actors/pocket/consensus/testing/chain.ts';
 import { timeoutFor } from '#actors/pocket/consensus/testing/four-validators.ts';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { decodeBlock } from '../blocks/block.ts';
 import { decodeQc } from '../consensus/consensus.ts';
 import { decodeTimeoutCertificate } from '../consensus/timeout-certificate.ts';
@@ -21,7 +21,7 @@ test('a local failure is not mistaken for invalid data', () => {
   );
 });
 
-test("damaged data from a peer is always reported as invalid, and never as this node's failure", () => {
+test("damaged data from a peer is always reported as invalid, and never as this node's failure", async () => {
   const chain = new Chain(2);
   const samples: [Uint8Array, (bytes: Uint8Array) => unknown][] = [
     [chain.at(2n)!.bytes, decodeBlock],
@@ -38,7 +38,7 @@ test("damaged data from a peer is always reported as invalid, and never as this 
         : Uint8Array.from(bytes, (byte, index) => (index === at ? value : byte));
       if (nullIfInvalid(() => decode(damaged)) === null) refused++;
     });
-    fc.assert(damage, { numRuns: 300 });
+    await fc.assert(damage, { numRuns: 300 });
     assert.ok(refused > 100, `${decode.name} refused ${refused}`);
   }
 });

@@ -1,7 +1,6 @@
-// @every-node: the expressions must not run out of stack on any version of V8
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { attempt } from '#runtime/util/attempt.ts';
 import { nearlyJson } from '../testing/json-texts.ts';
 import { isEnd, skipSpace, skipValue } from './json-scan.ts';
@@ -11,8 +10,8 @@ function check(text: string): void {
   assert.equal(isEnd(text, skipValue(text, skipSpace(text, 0))), isJson, text.slice(0, 200));
 }
 
-test('the scanner accepts exactly what JSON.parse accepts', () => {
-  fc.assert(fc.property(nearlyJson, check), { numRuns: 5_000 });
+test('the scanner accepts exactly what JSON.parse accepts', async () => {
+  await fc.assert(fc.property(nearlyJson, check), { numRuns: 5_000 });
 });
 
 test('so it does for every short text of the characters that matter', () => {

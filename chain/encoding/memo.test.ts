@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { decodeSignBytes, replayKey, signedBytes, type UnsignedTransaction } from '../transactions/transaction.ts';
 import { toHex } from './hex.ts';
 import { nullIfInvalid } from './invalid-data.ts';
@@ -38,11 +38,11 @@ test('a maximum fee of 0 is refused, because it would be encoded as no limit', (
   }
 });
 
-test('the check of encoded memos agrees with the decoder, also on bytes that are not UTF-8', () => {
+test('the check of encoded memos agrees with the decoder, also on bytes that are not UTF-8', async () => {
   // Text, controls, a byte order mark, a surrogate, overlong forms, a code point beyond Unicode, and fragments.
   const parts = '41 c3a9 f09fa698 efbfbd 00 7f c285 e280ae efbbbf eda080 c080 e08080 f4908080 c3 a9 ff'.split(' ');
   const results = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 3 }), (chosen) => {
       const memo = Buffer.from(chosen.join(''), 'hex');
       const bytes = Uint8Array.of(...signedBytes(PLAIN), 0x32, memo.length, ...memo);

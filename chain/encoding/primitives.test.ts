@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { addressOf, parseAddress } from './address.ts';
 import { formatAmount, MAX_AMOUNT, parseAmount } from './amounts.ts';
 import { hashAt, hexHashes, joinHashes } from './hash-list.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from './hex.ts';
 
-test('any bytes round-trip through hex', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => equalBytes(fromHex(toHex(bytes)), bytes)));
+test('any bytes round-trip through hex', async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => equalBytes(fromHex(toHex(bytes)), bytes)));
 });
 
 test('a string that is not lower-case hex is rejected', () => {
@@ -16,9 +16,9 @@ test('a string that is not lower-case hex is rejected', () => {
   }
 });
 
-test('bytes sort in the same order as their hex strings', () => {
+test('bytes sort in the same order as their hex strings', async () => {
   const bytes = fc.uint8Array({ maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (a, b) => {
       const [x, y] = [toHex(a), toHex(b)];
       assert.equal(Math.sign(compareBytes(a, b)), x < y ? -1 : x > y ? 1 : 0);
@@ -39,8 +39,8 @@ test('an address with the wrong length or alphabet is rejected', () => {
   }
 });
 
-test('every amount has exactly one string form', () => {
-  fc.assert(fc.property(fc.bigInt(0n, MAX_AMOUNT), (amount) => parseAmount(formatAmount(amount)) === amount));
+test('every amount has exactly one string form', async () => {
+  await fc.assert(fc.property(fc.bigInt(0n, MAX_AMOUNT), (amount) => parseAmount(formatAmount(amount)) === amount));
   for (const text of [
     '',
     '-1',
@@ -68,8 +68,8 @@ test('short and long byte arrays that differ in one position are not equal', () 
   }
 });
 
-test('a hash list returns its hashes at any offset in a frame', () => {
-  fc.assert(
+test('a hash list returns its hashes at any offset in a frame', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 })), (hashes) => {
       const list = Uint8Array.of(7, ...joinHashes(hashes), 7).subarray(1, -1);
       assert.deepEqual(hexHashes(list), hashes.map(toHex));

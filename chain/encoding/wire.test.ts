@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, type DescField, type DescMessage, fromBinary, ScalarType, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
 import {
   ConsensusSignBytesSchema,
@@ -95,8 +95,8 @@ function damaged(input: Uint8Array, [index, byte, how]: [number, number, string]
 }
 
 for (const schema of SCHEMAS) {
-  test(`${schema.typeName}: encoding and decoding of any message match the generic codec`, () => {
-    fc.assert(
+  test(`${schema.typeName}: encoding and decoding of any message match the generic codec`, async () => {
+    await fc.assert(
       fc.property(messages(schema), (init) => {
         const encoded = toBinary(schema, create(schema, init));
         const written = writeCanonical(schema, init);
@@ -114,8 +114,8 @@ for (const schema of SCHEMAS) {
     );
   });
 
-  test(`${schema.typeName}: corrupted bytes decode as in the generic codec, or fall back to it`, () => {
-    fc.assert(
+  test(`${schema.typeName}: corrupted bytes decode as in the generic codec, or fall back to it`, async () => {
+    await fc.assert(
       fc.property(messages(schema), damages, (init, damage) => {
         const input = damaged(toBinary(schema, create(schema, init)), damage);
         const read = readCanonical(schema, input);

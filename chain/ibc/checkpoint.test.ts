@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { create, fromBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { certificateSignBytes } from '../consensus/certificate.ts';
 import { STEP_COMMIT, voteSignBytes } from '../consensus/consensus.ts';
 import { validatorSet } from '../consensus/validators.ts';
@@ -137,17 +137,17 @@ describe('a checkpoint vote', () => {
     refuse(Uint8Array.of(8, 1, ...encodeCheckpointVote(vote)), 'CHECKPOINT_NOT_CANONICAL');
   });
 
-  it('is no longer valid after any mutation, or on another network', () => {
+  it('is no longer valid after any mutation, or on another network', async () => {
     const bytes = encodeCheckpointVote(vote);
     assert.ok(verifyCheckpointVote(vote, all[0]!.publicKey, TEST_NETWORK));
     assert.ok(!verifyCheckpointVote(vote, all[0]!.publicKey, 'other'));
-    fc.assert(
+    await fc.assert(
       fc.property(mutations(bytes), (mutated) => {
         const read = nullIfInvalid(() => decodeCheckpointVote(mutated));
         if (read === null || toHex(read.address) !== toHex(vote.address) || toHex(mutated) === toHex(bytes)) return;
         assert.ok(!verifyCheckpointVote(read, all[0]!.publicKey, TEST_NETWORK));
       }),
-      { seed: Number(process.env.SEED ?? 1), numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 

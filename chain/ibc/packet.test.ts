@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { nullIfInvalid } from '../encoding/invalid-data.ts';
 import { PacketSchema } from '../gen/ibc/channel_pb.ts';
 import {
@@ -61,7 +61,7 @@ test('an acknowledgement has exactly one of result and error', () => {
   }
 });
 
-test('mutated data and acknowledgements are refused or read consistently', () => {
+test('mutated data and acknowledgements are refused or read consistently', async () => {
   const property = fc.property(mutations(encodeTransferData(DATA)), mutations(encodeAck(null)), (bytes, ack) => {
     const data = parseTransferData(bytes);
     if (data !== null) assert.deepEqual(parseTransferData(encodeTransferData(data)), data);
@@ -70,5 +70,5 @@ test('mutated data and acknowledgements are refused or read consistently', () =>
       false,
     );
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { nearlyJson, validJson } from '../testing/json-texts.ts';
 import { countComputeUnits, MAX_COMPUTE_UNITS, type Prices } from './price.ts';
 
@@ -39,10 +39,10 @@ function check(body: Buffer): void {
     assert.equal(countComputeUnits(body, prices), priceByParsing(body, prices), body.toString('utf8', 0, 200));
 }
 
-test('a body has the price that parsing it gives', () => {
+test('a body has the price that parsing it gives', async () => {
   const batch = fc.array(fc.oneof(validJson, validJson, nearlyJson), { maxLength: 5 }).map((calls) => `[${calls}]`);
   const body = fc.tuple(fc.constantFrom('', '', '', '\ufeff', '\ufeff\ufeff'), fc.oneof(nearlyJson, batch));
-  fc.assert(
+  await fc.assert(
     fc.property(body, (parts) => check(Buffer.from(parts.join('')))),
     { numRuns: 3_000 },
   );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { blockHash, encodeHeader, type Header } from '../blocks/block.ts';
 import { trustHeader } from '../blocks/light-client.ts';
@@ -343,7 +343,7 @@ describe('a state proof', () => {
     }
   });
 
-  test('is rejected if any bit of any field is flipped', () => {
+  test('is rejected if any bit of any field is flipped', async () => {
     const documents = [present, proofOf('val', validators[0]!.address), proofOf('params', name('acl_owner')), absent];
     for (const proof of documents) {
       const document = JSON.stringify(stateProofJson(proof));
@@ -353,7 +353,7 @@ describe('a state proof', () => {
         if (proof.value === null && field === 'key') continue;
         const member = `${JSON.stringify(field)}:${JSON.stringify(value)}`;
         const start = Buffer.byteLength(document.slice(0, document.indexOf(member)));
-        fc.assert(
+        await fc.assert(
           fc.property(fc.nat(Buffer.byteLength(member) * 8 - 1), (bit) => {
             const bytes = Buffer.from(document);
             bytes[start + (bit >> 3)]! ^= 1 << (bit & 7);
@@ -365,8 +365,8 @@ describe('a state proof', () => {
     }
   });
 
-  test('for an absent key, with another key substituted, proves that key absent or fails', () => {
-    fc.assert(
+  test('for an absent key, with another key substituted, proves that key absent or fails', async () => {
+    await fc.assert(
       fc.property(fc.nat(159), (bit) => {
         const key = Uint8Array.from(absent.key);
         key[bit >> 3]! ^= 1 << (bit & 7);

@@ -62,7 +62,9 @@ export function isPoolAddress(hex: string): boolean {
   return ALL_POOLS.some(({ address }) => toHex(address) === hex);
 }
 
+const POOL_ADDRESSES: ReadonlySet<string> = new Set(IBC_POOLS.map(({ address }) => toHex(address)));
+
 /** Like `isPoolAddress`, and true for the IBC escrow too. */
 export function isAnyPoolAddress(hex: string): boolean {
-  return isPoolAddress(hex) || hex === toHex(POOL_IBC_ESCROW);
+  return POOL_ADDRESSES.has(hex);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { blockHash, encodeHeader } from '../blocks/block.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
@@ -39,13 +39,13 @@ const tree = fc.constantFrom(...SNAPSHOT_TREES);
 const values = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), { minLength: 1, maxLength: 20 });
 
 describe('a snapshot', () => {
-  it('round-trips through its encoding', () => {
+  it('round-trips through its encoding', async () => {
     const manifest = decodeSnapshotManifest(encodeSnapshotManifest(parts));
     assert.deepEqual(manifest.header, header);
     assert.deepEqual(manifest.chunks, parts.chunks);
     assert.deepEqual(manifest.commitQc, parts.commitQc);
     assert.equal(toHex(validatorSetHash(manifest.voters)), toHex(header.valSetHash));
-    fc.assert(
+    await fc.assert(
       fc.property(tree, values, (name, list) => {
         const bytes = encodeSnapshotChunk({ tree: name, values: list });
         assert.deepEqual(decodeSnapshotChunk(bytes), { tree: name, values: list });
@@ -55,12 +55,12 @@ describe('a snapshot', () => {
     );
   });
 
-  it('has one encoding: a chunk or manifest with different bytes is a different one, or invalid', () => {
+  it('has one encoding: a chunk or manifest with different bytes is a different one, or invalid', async () => {
     const manifest = encodeSnapshotManifest(parts);
     const chunk = encodeSnapshotChunk({ tree: 'pool', values: [Uint8Array.of(1, 2, 3), Uint8Array.of(4)] });
     const listed = { tree: 'pool' as const, hash: sha256(chunk), bytes: chunk.length, rows: 2 };
     const refusal = /^(SNAPSHOT|HEADER|BLOCK|QC|VALIDATORS)_/;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 255 }), (index, bits) => {
         for (const [bytes, again] of [
           [manifest, (read: Uint8Array) => reencode(decodeSnapshotManifest(read))],
@@ -138,8 +138,8 @@ describe('a validator set', () => {
       ),
     );
 
-  it('round-trips through the bytes that are hashed', () => {
-    fc.assert(
+  it('round-trips through the bytes that are hashed', async () => {
+    await fc.assert(
       fc.property(set, (some) => {
         const again = decodeValidatorSet(encodeValidatorSet(some));
         assert.equal(toHex(validatorSetHash(again)), toHex(validatorSetHash(some)));

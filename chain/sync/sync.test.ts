@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES, MAX_QC_BYTES } from '../encoding/sizes.ts';
 import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from './snapshot.ts';
@@ -89,7 +89,7 @@ test('a message without a request, or of another version, is refused', () => {
   assert.throws(() => decodeSyncRequest(Buffer.from('0802120408011001', 'hex')), { code: 'SYNC_VERSION_UNSUPPORTED' });
 });
 
-test('arbitrary bytes either decode as a canonical message or fail with a coded error', () => {
+test('arbitrary bytes either decode as a canonical message or fail with a coded error', async () => {
   const isCoded = (decode: (bytes: Uint8Array) => unknown, bytes: Uint8Array): boolean => {
     try {
       decode(bytes);
@@ -99,5 +99,5 @@ test('arbitrary bytes either decode as a canonical message or fail with a coded 
     }
   };
   const bytes = fc.uint8Array({ maxLength: 200 }).map((rest) => Uint8Array.from([8, 1, ...rest]));
-  fc.assert(fc.property(bytes, (one) => isCoded(decodeSyncRequest, one) && isCoded(decodeSyncResponse, one)));
+  await fc.assert(fc.property(bytes, (one) => isCoded(decodeSyncRequest, one) && isCoded(decodeSyncResponse, one)));
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 
 /** Texts at the edges of JSON's grammar, many of which look like JSON-RPC calls. */
 

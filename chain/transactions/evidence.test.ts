@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -139,7 +139,7 @@ test('an evidence transaction in any other form is rejected', () => {
   assert.throws(() => decodeTransaction(signed), { code: 'TX_EVIDENCE_INVALID', message: /leave the signature out/ });
 });
 
-test('for any two messages, evidence is either canonically ordered or not produced', () => {
+test('for any two messages, evidence is either canonically ordered or not produced', async () => {
   const anyMessage = fc.record({
     type: fc.constantFrom(MESSAGE_PROPOSE, MESSAGE_VOTE),
     height: fc.constantFrom(1n, 1n, 1n, 2n),
@@ -150,7 +150,7 @@ test('for any two messages, evidence is either canonically ordered or not produc
   });
   const base = signedMessage();
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyMessage, anyMessage, (one, other) => {
       const [a, b] = [one, other].map((change) => ({ ...base, ...change })) as [ConsensusMessage, ConsensusMessage];
       const evidence = evidenceOf(a, b);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { DEFAULT_PARAMS } from '../state/params.ts';
@@ -77,8 +77,8 @@ const anyMessage = fc.oneof(
   messageOf('utility.MessageUnpause', { address }),
 ) as fc.Arbitrary<Message>;
 
-test('any message round-trips through its transaction', () => {
-  fc.assert(
+test('any message round-trips through its transaction', async () => {
+  await fc.assert(
     fc.property(anyMessage, (message) => {
       const transaction = transactionOf(message);
       assert.deepEqual(decodeTransaction(encodeTransaction(transaction)), transaction);

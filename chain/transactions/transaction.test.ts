@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { verify } from '#wasm/ed25519/ed25519.ts';
 import { addressOf } from '../encoding/address.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
@@ -98,10 +98,10 @@ test('an unbound transaction from the earlier client is encoded in the earlier f
   assert.deepEqual(decodeTransaction(encodeTransaction(unbound)), unbound);
 });
 
-test('any transaction round-trips through its encoding', () => {
+test('any transaction round-trips through its encoding', async () => {
   const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
   const signature = fc.uint8Array({ minLength: 64, maxLength: 64 });
-  fc.assert(
+  await fc.assert(
     fc.property(unsigned, key, signature, (fields, publicKey, bytes) => {
       const transaction = { ...fields, publicKey, signature: bytes };
       const encoded = encodeTransaction(transaction);

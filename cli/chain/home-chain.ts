@@ -106,7 +106,7 @@ export async function withDatabase<T>(
     const url = config.url || (isRunning ? recordedUrl(record) : null);
     if (url === undefined) throw chainMissing(layout);
     return await withServer(url, { ...config, home: layout.home, log }, async (server) => {
-      const database = new Database({
+      await using database = new Database({
         url: server,
         schema: config.schema,
         poolSize: CONNECTIONS,
@@ -114,13 +114,9 @@ export async function withDatabase<T>(
         log,
         onRetry: () => undefined,
       });
-      try {
-        const settings = { ...config, url: server };
-        const dataDirectory = findData();
-        return await work({ layout, genesis, relays, database, settings, dataDirectory, isRunning, log }, source);
-      } finally {
-        await database.close();
-      }
+      const settings = { ...config, url: server };
+      const dataDirectory = findData();
+      return await work({ layout, genesis, relays, database, settings, dataDirectory, isRunning, log }, source);
     });
   } catch (error) {
     throw await explainFullDisk(error, findData());

@@ -3,20 +3,10 @@ import { formatTokens, tokenName } from '#api/text/amounts.ts';
 import { messagesRunBy } from '#chain/transactions/message-codecs.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
-import { requestDryRun } from '#sdk/client/transactions/dry-run.ts';
 import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note } from '../terminal/terminal.ts';
 import { formatCost } from './receipt.ts';
-import { unlessUnavailable } from './text/optional.ts';
-
-/** A command also works without a forecast, so it does not wait long for a busy node. */
-const DRY_RUN_LIMITS = { timeoutMs: 5_000, retries: 1 };
-
-/** Null if the node is too old or too busy, or the message has no dry run. */
-export function tryDryRun(client: NodeClient, transaction: UnsignedTransaction): Promise<DryRunResult | null> {
-  return unlessUnavailable(requestDryRun(client, transaction, DRY_RUN_LIMITS));
-}
 
 /**
  * Says what a transaction costs now, and the most that it can.
@@ -39,11 +29,6 @@ export async function showCost(
   const serviceFee = mayAddService(message) && (await chain.params()).get('add_service_fee');
   const beside = serviceFee ? `, apart from ${formatTokens(serviceFee)} if the service is new` : '';
   note(maxFee === undefined ? now : `${now}; the transaction allows at most ${formatTokens(maxFee)}${beside}`);
-}
-
-/** True if the transaction would pay its fee for nothing. One that a node rejects costs nothing. */
-export function wouldFail(forecast: DryRunResult | null): boolean {
-  return forecast?.accepted === true && forecast.result_code !== 0;
 }
 
 /** Its price is the only cost that a maximum fee does not limit. */

@@ -26,8 +26,8 @@ export function groupMemoError(): CodedError {
 }
 
 /** @throws GROUP_UNKNOWN */
-export async function readGroup(client: NodeClient, address: string, height = 0): Promise<Group> {
-  const group = await client.group(address, { height: height || undefined });
+export async function readGroup(client: NodeClient, address: string, height?: number): Promise<Group> {
+  const group = await client.group(address, { height });
   if (group !== null) return group;
   throw new CodedError('GROUP_UNKNOWN', `there is no group ${address}. List them with \`potoroo group list\``);
 }

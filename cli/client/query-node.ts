@@ -17,7 +17,7 @@ export function withQuery(command: Command): Command {
 /** @throws USAGE, and the node's errors */
 export async function queryNode<T>(
   flags: QueryFlags,
-  query: (client: NodeClient, height: number) => Promise<T>,
+  query: (client: NodeClient, height: number | undefined) => Promise<T>,
 ): Promise<T> {
   const height = parseHeightArgument(flags.height);
   return withQueryClient(flags, (client) => query(client, height));
@@ -42,5 +42,5 @@ export function queryAtOneHeight<T>(
   flags: QueryFlags,
   query: (client: NodeClient, height: number) => Promise<T>,
 ): Promise<T> {
-  return queryNode(flags, async (client, height) => query(client, height || Number(await client.height())));
+  return queryNode(flags, async (client, height) => query(client, height ?? Number(await client.height())));
 }

@@ -3,14 +3,13 @@ import type { Cost } from '#api/routes/transactions/cost.ts';
 import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
 import { formatTokens, toPokt } from '#api/text/amounts.ts';
 import { formatPacketId } from '#api/text/transfers.ts';
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError, unlessUnavailable } from '#runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '#sdk/client/queries/types.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note, print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
 import { readDeadlines, withDates } from './text/dates.ts';
 import { readAddressFormat, withBech32 } from './text/display.ts';
-import { unlessUnavailable } from './text/optional.ts';
 import { readSentTransfer, summarizeTransfer } from './text/transfers.ts';
 
 /** What commands print about a transaction that they have sent, or have only tried. */
@@ -53,7 +52,7 @@ export async function printReceipt(
       ...(transfer && { transfer }),
       ...(referendum && { referendum: Number(referendum) }),
     };
-    return printJson({ ...sent, ...result, ...(cost && { cost }), ...ids });
+    return printJson({ ...withExactAmounts(sent), ...result, ...(cost && { cost }), ...ids });
   }
   print(`hash    ${sent.hash}`);
   print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
@@ -63,6 +62,15 @@ export async function printReceipt(
     print(`result  ${await withDates(client, describeProposal(outcome.proposal, created, progress))}`);
   if (referendum !== undefined) await printReferendum(client, Number(referendum));
   if (transfer !== null) printTransfer(transfer);
+}
+
+/** JSON parsers round a large number, so every bigint but a height or an ID becomes a string. */
+function withExactAmounts(fields: object): object {
+  const isAmount = (name: string, value: unknown) =>
+    typeof value === 'bigint' && !/height$|^(?:proposal|referendum)$/.test(name);
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, isAmount(name, value) ? String(value) : value]),
+  );
 }
 
 function printTransfer(transfer: Transfer): void {
@@ -100,7 +108,7 @@ export async function printDryRun(
   { shown, describeEffect }: Subject,
   json: boolean,
 ): Promise<void> {
-  if (json) printJson({ ...shown, dry_run: true, ...result });
+  if (json) printJson({ ...withExactAmounts(shown), dry_run: true, ...result });
   else {
     const events = result.created.filter((id) => !id.startsWith('payee-'));
     print(`state   dry run at height ${result.height}; nothing was sent`);

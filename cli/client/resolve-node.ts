@@ -289,9 +289,9 @@ export function withHeight(command: Command): Command {
   return command.option('--height <height>', 'query the state after this block (default: the latest)');
 }
 
-/** @param text the option's value. If absent, the result is 0, which a node takes for the latest height. @throws USAGE */
-export function parseHeightArgument(text?: string): number {
-  if (text === undefined) return 0;
+/** @param text the option's value. If it is absent, so is the result. @throws USAGE */
+export function parseHeightArgument(text?: string): number | undefined {
+  if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text) && Number(text) > 0) return Number(text);
   throw usageError(
     'the height must be a whole number from 1. Leave it out for the latest block. For the genesis, use SQL, as in `potoroo db query "select * from accounts_at(0)"`',

@@ -9,15 +9,16 @@ import { paidRecipientsOf } from '#chain/transactions/message-codecs.ts';
 import { isStakeOrEdit, type Message, type MessageEditStake, type MessageStake } from '#chain/transactions/messages.ts';
 import { checkAllPayees } from '#chain/transactions/payees.ts';
 import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import type { LoadedKey } from '#keys/keystore.ts';
 import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { toDryRun } from '#sdk/client/queries/results.ts';
-import type { Signer } from '#sdk/client/signer.ts';
 import { checkSucceeded } from '#sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction, commitTransaction } from '#sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '#sdk/client/transactions/dry-run.ts';
+import { settledDryRun, tryDryRun, wouldFail } from '#sdk/client/transactions/forecast.ts';
 import { feeOf, numericParams, type PrepareOptions, prepareTransaction } from '#sdk/client/transactions/prepare.ts';
 import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
-import { type SignedTransaction, signTransaction } from '#sdk/client/transactions/sign.ts';
+import type { SignedTransaction } from '#sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
 import { isUnknownOutcome } from '#sdk/client/transactions/unknown-outcome.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
@@ -25,7 +26,7 @@ import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { keyWithoutBech32, openKey, withKeysDirectory } from './find-key.ts';
-import { showCost, tryDryRun, wouldFail } from './forecast.ts';
+import { showCost } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { connect } from './network/connect.ts';
 import { prepareAmounts, requireSameToken } from './network/token.ts';
@@ -33,14 +34,14 @@ import { forecastParams } from './params/read-changes.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
 import { type CommonFlags, resolveNode, type SelectedNode, withNode } from './resolve-node.ts';
-import { isAllowed, type ReviewFlags, withReview } from './review/options.ts';
+import { expectsFailure, type ReviewFlags, withReview } from './review/options.ts';
 import { readHazards } from './review/read-hazards.ts';
 import { refuseHazards } from './review/refuse-hazards.ts';
-import { findSender, type Sender, signerOf } from './sender.ts';
+import { reviewMessages, type SignTransaction } from './review/sign.ts';
+import { findSender, type Sender } from './sender.ts';
 import { suggestOwningGroup } from './sending/owning-group.ts';
-import { settledDryRun } from './sending/pending.ts';
 import { slashWarning } from './slash-warning.ts';
-import { noteWithDates } from './text/dates.ts';
+import { noteWithDates, withDates } from './text/dates.ts';
 import { explain } from './text/explain.ts';
 
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
@@ -99,7 +100,7 @@ export interface Sending {
   readonly client: NodeClient;
   readonly sender: Sender;
   /** Null with --generate-only or --dry-run. */
-  readonly signer: Signer | null;
+  readonly key: LoadedKey | null;
   /** The address of --group. */
   readonly group: string | null;
 }
@@ -112,11 +113,15 @@ export interface Made extends Subject {
   readonly message: Message;
   /** The hex addresses of validators that the user chose by their name. */
   readonly namedValidators?: readonly string[];
+  /** True if files have the messages inside it. */
+  readonly isFromFile?: boolean;
   /** Runs after the review, and throws if the user does not want the transaction signed. */
   confirm?(): void | Promise<void>;
   /** Advice to print if the transaction is refused or fails. */
   explainRefusal?(): Promise<string | null>;
 }
+
+type Origin = Pick<Made, 'namedValidators' | 'isFromFile'>;
 
 /**
  * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned
@@ -130,7 +135,7 @@ export async function submitMessage(
   flags: SubmitFlags,
   make: (key: Sender, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
-  await withSender(given, flags, async ({ client, sender, signer, group }) => {
+  await withSender(given, flags, async ({ client, sender, key, group }) => {
     const made = await make(group === null ? sender : groupSender(group), client);
     if (group !== null && flags.memo && paidRecipientsOf(made.message).length > 0) throw groupMemoError();
     const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
@@ -143,13 +148,13 @@ export async function submitMessage(
     // A proposal has its effect later, or never.
     const describeEffect = group === null ? made.describeEffect : undefined;
     if (flags.dryRun) return showDryRun(client, draft, { ...made, shown, describeEffect }, flags);
-    const { fee, forecast } = await explained(reviewTransaction(client, draft, made, flags), made);
+    const { fee, forecast, sign } = await explained(reviewTransaction(client, draft, made, flags), made);
     await made.confirm?.();
     // The lifetime begins after the confirmation. The maximum fee stays as it was shown.
     const terms = { ...prepareOptionsOf(flags), maxFee: draft.maxFee ?? null };
     const transaction = await prepareTransaction(client, message, terms, chain);
-    if (signer === null) return printUnsigned(client, transaction, flags.json);
-    const signed = await signTransaction(transaction, signer);
+    if (key === null) return printUnsigned(client, transaction, flags.json);
+    const signed = await sign(transaction, key);
     await explained(broadcast(client, signed, { shown, describeEffect, fee, forecast, isNew: true }, flags), made);
   });
 }
@@ -158,19 +163,18 @@ export async function submitMessage(
 async function reviewTransaction(
   client: NodeClient,
   draft: UnsignedTransaction,
-  { namedValidators }: Pick<Made, 'namedValidators'>,
+  { namedValidators, isFromFile }: Origin,
   flags: BroadcastFlags & { generateOnly?: boolean },
-): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
+): Promise<{ fee: bigint; forecast: DryRunResult | null; sign: SignTransaction }> {
   note(await forecastParams(client, [draft.message]));
   const fee = feeOf(draft, await RecentChain.of(client).params());
-  const forecast = await (isAllowed('TX_REFUSED', flags) ? tryDryRun : settledDryRun)(client, draft);
+  const forecast = await (expectsFailure(flags) ? tryDryRun : settledDryRun)(client, draft);
   await showCost(client, draft, { fee, forecast }, flags.generateOnly === true || flags.yes === false);
   if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
   const activation = activationHeightOf(draft.message);
   if (activation !== 0n) await noteWithDates(client, `it takes effect at height ${activation}`);
-  const known = { namedValidators, forecast: forecast && toDryRun(forecast) };
-  await refuseHazards(await readHazards(client, [draft.message], known, flags), flags, await client.addressPrefix());
-  return { fee, forecast };
+  const known = { namedValidators, isFromFile, forecast: forecast && toDryRun(forecast) };
+  return { fee, forecast, sign: await reviewMessages(client, [draft.message], known, flags) };
 }
 
 /** Adds the command's advice to a refusal. */
@@ -198,7 +202,7 @@ export async function withSender(
   const key = flags.generateOnly || flags.dryRun ? null : await openKey(wanted, flags);
   const sender = key ?? (await findSender(wanted, flags));
   await withReadyNode(node, flags, (client) =>
-    use({ client, sender, signer: key && signerOf(key), group }).catch(async (error: unknown) => {
+    use({ client, sender, key, group }).catch(async (error: unknown) => {
       throw await suggestOwningGroup(client, error, sender.address);
     }),
   );
@@ -218,21 +222,23 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
   checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
-    const { fee, forecast } = await reviewTransaction(client, transaction, {}, flags);
+    const { fee, forecast } = await reviewTransaction(client, transaction, { isFromFile: true }, flags);
     await broadcast(client, transaction, { shown: {}, fee, forecast, isNew: false }, flags);
   });
 }
 
 /** Prints what a transaction from a file would do. @throws TX_REFUSED, and node errors */
 export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
-  await withReadyNode(resolveNode(flags), flags, (client) => showDryRun(client, transaction, { shown: {} }, flags));
+  await withReadyNode(resolveNode(flags), flags, (client) =>
+    showDryRun(client, transaction, { shown: {}, isFromFile: true }, flags),
+  );
 }
 
 /** It ends as the command would, but asks nothing. @throws TX_REFUSED, and the code of a hazard */
 async function showDryRun(
   client: NodeClient,
   transaction: UnsignedTransaction,
-  { namedValidators, ...subject }: Subject & Pick<Made, 'namedValidators'>,
+  { namedValidators, isFromFile, ...subject }: Subject & Origin,
   flags: BroadcastFlags,
 ): Promise<void> {
   note(await forecastParams(client, [transaction.message]));
@@ -240,10 +246,11 @@ async function showDryRun(
   const hazards = await readHazards(
     client,
     [transaction.message],
-    { namedValidators, forecast: toDryRun(result) },
+    { namedValidators, isFromFile, forecast: toDryRun(result) },
     flags,
   );
-  await printDryRun(client, result, { ...subject, shown: { ...subject.shown, hazards } }, flags.json);
+  const listed = hazards.map(({ isTyped: _, ...hazard }) => hazard);
+  await printDryRun(client, result, { ...subject, shown: { ...subject.shown, hazards: listed } }, flags.json);
   await refuseHazards(hazards, flags, await client.addressPrefix());
 }
 
@@ -298,7 +305,9 @@ async function whenReady(
 /** A node that has failed or stalled cannot tell a date, and an error of IBC may be about another chain. */
 async function explainError(client: NodeClient, error: unknown): Promise<unknown> {
   if (!(error instanceof CodedError) || /^NODE_|^CHAIN_|IBC_/.test(`${error.code} ${error.message}`)) return error;
-  return new CodedError(error.code, await explain(client, error.message), error.data);
+  // A refused hazard has its addresses in the form that they must keep.
+  const reword = error.data.allow === undefined ? explain : withDates;
+  return new CodedError(error.code, await reword(client, error.message), error.data);
 }
 
 /** Replaces the library's advice with commands and options. */

@@ -59,9 +59,9 @@ export async function readTakeoverCost(client: NodeClient): Promise<TakeoverCost
   return takeoverCost(params, { active: BigInt(sums.active), all: BigInt(sums.total) });
 }
 
-/** @param format writes whole POKT. By default it adds no separators, for scripts that read released commands. */
-export function describeTakeover(cost: TakeoverCost | null, format: (pokt: string) => string = String): string[] {
+export function describeTakeover(cost: TakeoverCost | null): string[] {
   if (cost === null) return [];
+  const format = (pokt: string): string => BigInt(pokt).toLocaleString('en-US');
   const { third_of_votes_pokt: third, unopposed_referendum_pokt: unopposed, opposed_referendum_pokt: opposed } = cost;
   const against = opposed === null ? '' : `, and ${format(opposed)} ${tokenName()} even if all others vote no`;
   return [

@@ -17,8 +17,13 @@ const COLUMNS = {
 } as const;
 type Column = keyof typeof COLUMNS | 'amount';
 
-/** What an exchange may call the memo, in a title that has a space between its words. `Percentage` is none. */
-const LIKE_MEMO = /memo|referen|tag(?!e)|\bref\b|(?:payment|deposit) ?id\b/i;
+/** What an exchange may call the memo, in a title that has a space between its words. `Percentage` and `Preference` are none. */
+const LIKE_MEMO = /memo(?!r[iy])|(?<!p)referen(?!d)|(?<!hash|mon)tag(?:s|id|no)?\b|\bref\b|(?:payment|deposit) ?id\b/i;
+/** A reference or a tag of this kind belongs to the payer's own books. */
+const BOOKKEEPING =
+  /\b(?:employee|employer|emp|staff|worker|personnel|payroll|payslip|hr|tax|paye|internal|our|department|dept|team|project|job|cost cent(?:er|re)|contract(?:or)?|vendor|supplier|timesheet|price)(?:'?s)? ?(?:ref(?:erence)?|tags?)\b/gi;
+/** The titles that only an export of balance changes has. Three of them show one, even if some columns were deleted. */
+const EXPORT_TITLES = ['height', 'reason', 'counterparty', 'hash', 'burned', 'cursor'];
 
 export const UNREADABLE = 'a character cannot be read. Save the file as UTF-8, or pass --encoding';
 
@@ -31,7 +36,11 @@ export function findPaymentTable(text: string, maxLines: number): Table {
   const lines = splitLines(text, maxLines);
   const table = findTable(lines, isHeader);
   if (table === null || !isHeader(table.header.cells)) throw missingHeader(lines);
-  const { title, separator } = table;
+  const { title, separator, header } = table;
+  if (header.cells.filter((cell) => EXPORT_TITLES.includes(normalizeTitle(cell))).length >= 3)
+    throw invalidPayments(
+      `line ${header.line}: the file is an export of past changes, whose "address" is the account that changed. Make a list with only the recipients, amounts and memos`,
+    );
   const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
   if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
   return table;
@@ -57,7 +66,9 @@ export function ignoredColumnsOf({ header }: Table): string[] {
 export function findMemoLikeColumns({ cells }: Row): Set<number> {
   const wordsOf = (title: string): string => toHalfWidth(title).replace(/[_-]|(?<=[a-z])(?=[A-Z])/g, ' ');
   return new Set(
-    cells.flatMap((cell, index) => (columnOf(cell) === undefined && LIKE_MEMO.test(wordsOf(cell)) ? index : [])),
+    cells.flatMap((cell, index) =>
+      columnOf(cell) === undefined && LIKE_MEMO.test(wordsOf(cell).replace(BOOKKEEPING, '')) ? index : [],
+    ),
   );
 }
 

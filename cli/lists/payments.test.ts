@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CSV_HEADER, toCsvLine } from '#api/client/balance-changes-csv.ts';
+import { VOUCHER_CSV_HEADER } from '#api/client/voucher-changes.ts';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
 import { setTokenName } from '#api/text/amounts.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import { parseCellAmount } from './amount.ts';
@@ -59,14 +62,15 @@ test('a bad row is refused with its line', () => {
     ],
     [`to;POKT\n${A};1.000`, /^line 2: .* is ambiguous/],
     [`to,POKT\n${A},1,5`, /^line 2: a cell has no column title/],
-    [`to,uPOKT,memo\n${A},1,000`, /^line 2: 1,000 may be one amount/],
+    [`to,uPOKT,memo\n${A},1,000`, /^line 2: 1,000 may be one amount.* last column$/],
+    [`to,POKT,memo,name\n${A},5,1234`, /^line 2: 5,1234 may be one amount/],
     [`to,uPOKT,memo\n${A},1,1.23457E+17`, /^line 2: the memo .* lost digits/],
     [`to,uPOKT,memo\n${A},1,\x1b[2J`, /^line 2: a memo must/],
     [`to,uPOKT,currency\n${A},1,POKT`, /^line 2: the unit is "POKT"/],
     [`to,POKT,currency\n${A},1,USD`, /^line 2: the unit is "USD"/],
     [`In POKT\nto,amount\n${A},2500`, /^line 2: the amounts need a unit/],
     [`to,amount\n${A},1pokt\n${B},2`, /^line 3: .* 2pokt or 2upokt$/],
-    [`to,POKT,memo\n${A},12,50`, /^line 2: 12,50 may be one amount/],
+    [`to,POKT,memo\n${A},12,50`, /^line 2: 12,50 may be one amount.* Pass --decimal-mark point/],
     [`to,uPOKT,note\n${A},1,"x\n${B},2,y"`, /^line 2: a quoted cell/],
     [`to,uPOKT,note\n${A},1\n${B},2,"y`, /^line 3: a cell begins with a double quote/],
     [`to,POKT\n${toBech32(A, 'test')},1`, /^line 2: the address belongs to another network/],
@@ -98,10 +102,58 @@ test('a bad row is refused with its line', () => {
 test('a row is marked if an ignored column seems to hold its memo', () => {
   const marks = (title: string) =>
     read(`to,memo,${title},POKT\n${A},,17,1\n${A},x,17,1\n${A},17,17,1\n${A},,,1`).map((row) => row.ignoredMemoTitle);
-  for (const title of ['destination tag', 'DestinationTag', 'Memo/Tag', 'memo_id', 'Reference', 'Ref.', 'paymentId'])
+  for (const title of [
+    'destination tag',
+    'DestinationTag',
+    'Memo/Tag',
+    'memo_id',
+    'Reference',
+    'Ref.',
+    'paymentId',
+    'Payment reference',
+    'Kraken ref',
+    'Employee memo',
+    'destinationtag',
+  ])
     assert.deepEqual(marks(title), [title, title, undefined, undefined]);
-  for (const title of ['name', 'percentage', 'stage', 'refund', 'employee id'])
+  for (const title of [
+    'name',
+    'percentage',
+    'stage',
+    'refund',
+    'employee id',
+    'Employee ref',
+    'Payment preference',
+    'staff_reference',
+    'Tax Ref.',
+    'Hashtag',
+    'Tagline',
+    'Memorial fund',
+    'Referendum',
+  ])
     assert.deepEqual(marks(title).filter(Boolean), [], title);
+});
+
+test('a number of four or more digits in a column of its own is no part of the amount', () => {
+  for (const memo of ['1234', '0071', '123456789']) {
+    const [row] = read(`address,amount (POKT),memo\n${A},5,${memo}`);
+    assert.deepEqual([row!.amount, row!.memo], [5_000_000n, memo]);
+  }
+  const notation = { prefix: 'poto', names: new Map(), decimalMark: 'comma' } as const;
+  assert.throws(() => parsePayments(`to,POKT,memo\n${A},5,1234`, notation), /5,1234 may be one amount/);
+});
+
+test('an export is no list, and a memo that it has escaped is not sent', () => {
+  for (const header of [CSV_HEADER, VOUCHER_CSV_HEADER])
+    assert.throws(() => read(`${header}\n1,2,${A},5`), { code: 'PAYMENTS_INVALID' });
+  for (const memo of ['0071', '1e5', '3/4', '=1+1', '@all', 'a;=b']) {
+    const change = { timestamp_ms: 0, height: 1, address: A, amount: '5', reason: 'transfer', memo } as BalanceEntry;
+    const row = toCsvLine(change);
+    assert.throws(() => read(`${CSV_HEADER}\n${row}`), /line 1: the file is an export/);
+    assert.throws(() => read(`a,b,address,amount,c,d,memo,e,f,g,h,unit\n${row}`), /line 2: the memo .* apostrophe/);
+  }
+  for (const memo of ["'Tis the season", "'Q1'", "bob's 2"])
+    assert.equal(read(`to,POKT,memo\n${A},1,${memo}`)[0]!.memo, memo);
 });
 
 test('a decimal point does not settle a comma between thousands', () => {

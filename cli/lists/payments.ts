@@ -6,6 +6,7 @@ import { NATIVE_DENOM } from '#chain/ibc/paths.ts';
 import { checkPayee } from '#chain/transactions/payees.ts';
 import { containsMnemonic } from '#keys/mnemonic.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { quoted } from '../terminal/columns.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC, unitOfCell } from './amount.ts';
 import {
   CONTAINS_ADDRESS,
@@ -27,6 +28,8 @@ export const MAX_PAYMENTS = 10_000;
 const MAX_LINES = 10 * MAX_PAYMENTS;
 /** A mistake in a whole column would otherwise fill the screen. */
 const MAX_PROBLEMS = 10;
+/** What an export makes of a memo that a spreadsheet would take for a number, a date or a formula. */
+const ESCAPED = /^'[^']*\d[^']*$|(?:^|;)'[\s"]*[=+\-@＝＋－＠]/;
 
 export interface Payment {
   readonly line: number;
@@ -117,7 +120,7 @@ function rowParser(
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
-    if (maySplit) refuseSplitAmount(row, amountColumn, { unit: titleUnit, decimalMark });
+    if (maySplit) refuseSplitAmount(row, amountColumn, { unit: titleUnit, decimalMark, width: header.cells.length });
     if (hasUnreadableText && /\P{ASCII}/u.test(written + ownUnit + memo)) throw invalidPayments(UNREADABLE);
     const unit = unitOfRow(ownUnit, amount, titleUnit);
     checkMemo(memo);
@@ -162,6 +165,10 @@ function checkMemo(memo: string): void {
   if (containsMnemonic(memo)) throw invalidPayments('the memo looks like a mnemonic, and would be public. Remove it');
   if (!isValidMemo(memo))
     throw invalidPayments(`a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);
+  if (ESCAPED.test(memo))
+    throw invalidPayments(
+      `the memo ${quoted(memo)} has an apostrophe that an export adds for spreadsheets. Remove it, or it would be sent too`,
+    );
   if (SCIENTIFIC.test(memo))
     throw invalidPayments(`the memo ${memo} may have lost digits. Format the column as text, and enter it again`);
 }

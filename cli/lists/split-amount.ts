@@ -7,23 +7,31 @@ import { invalidPayments, type Row, toHalfWidth } from './table.ts';
 
 /** The largest amount has no more groups of digits. */
 const MAX_PARTS = 20;
+/** More digits than a group of thousands, and than the decimals that people write. */
+const IDENTIFIER = /^\d{4,}$/;
 
 interface Column {
   readonly unit: Unit | undefined;
   readonly decimalMark: DecimalMark | undefined;
+  /** The number of titles in the header. */
+  readonly width: number;
 }
 
 /** @throws PAYMENTS_INVALID if the cells from `index` on may be one amount */
 export function refuseSplitAmount({ cells, quotedColumns }: Row, index: number, column: Column): void {
   let text = toHalfWidth(cells[index] ?? '');
-  if (quotedColumns.includes(index)) return;
+  // A split amount would have given the row a cell too many.
+  const isComplete = cells.length === column.width && IDENTIFIER.test(cells[index + 1] ?? '');
+  if (quotedColumns.includes(index) || (isComplete && column.decimalMark !== 'comma')) return;
   for (const [offset, cell] of cells.slice(index + 1, index + MAX_PARTS).entries()) {
     if (quotedColumns.includes(index + 1 + offset)) return;
     text += `,${toHalfWidth(cell)}`;
-    if (canBeOneAmount(text, column))
-      throw invalidPayments(
-        `${text} may be one amount. Put the amount in double quotes, or make the amounts the last column`,
-      );
+    if (!canBeOneAmount(text, column)) continue;
+    const problem = `${text} may be one amount. Put the amount in double quotes, or make the amounts the last column`;
+    const isSettled = column.decimalMark === undefined && !canBeOneAmount(text, { ...column, decimalMark: 'point' });
+    throw invalidPayments(
+      isSettled ? `${problem}. Pass --decimal-mark point if no amount has a decimal comma` : problem,
+    );
   }
 }
 

@@ -1,8 +1,8 @@
-import { closeSync, openSync } from 'node:fs';
 import { type CastingFunction, CsvError, parse } from 'csv-parse/sync';
 import { CodedError } from '#runtime/errors.ts';
 import { decodeUnchecked } from '#runtime/formats/text.ts';
 import { readBytes, type UserFile } from '#runtime/io/files/file.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 
@@ -40,12 +40,8 @@ export function invalidPayments(message: string): CodedError {
 
 /** @throws PAYMENTS_INVALID, or the file's own code if it is too large */
 export function readTableText(file: UserFile, encoding?: string): string {
-  const fd = openSync(file.name, 'r');
-  try {
-    return decodeTable(readBytes(fd, file), encoding);
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(file.name);
+  return decodeTable(readBytes(opened.fd, file), encoding);
 }
 
 /** A column that is ignored, such as one of names, may be in any encoding. @throws PAYMENTS_INVALID */

@@ -1,3 +1,4 @@
+import { styleText } from 'node:util';
 import { printable } from '#runtime/logging/printable.ts';
 
 /** A log line as a thread writes it: JSON with a few fixed fields. */
@@ -14,8 +15,7 @@ export interface LogLine {
 /** Styles part of a line. Without colour support it returns the text unchanged. */
 export type Paint = (how: 'dim' | 'bold' | 'red' | 'yellow', text: string) => string;
 
-const CODES = { dim: 2, bold: 1, red: 31, yellow: 33 } as const;
-export const colorize: Paint = (how, text) => `\x1b[${CODES[how]}m${text}\x1b[0m`;
+export const colorize: Paint = (how, text) => styleText(how, text, { validateStream: false });
 export const plain: Paint = (_how, text) => text;
 
 const LEVELS: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { explainFullDisk } from '#actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '#config/load.ts';
@@ -6,6 +6,7 @@ import type { NodeConfig } from '#config/schema.ts';
 import type { NodeOptions, RunningNode } from '#nodes/pocket.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { shellWord } from '#runtime/formats/shell.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import { protectSecret, restrictToOwner } from '#runtime/io/files/secret-access.ts';
 import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
 import { withoutPassword } from '#runtime/logging/secrets.ts';
@@ -54,17 +55,12 @@ function protectConfig({ home, config, log }: NodeOptions): void {
   const { value } = parseConfigText(readConfigText(file), file);
   // A password from the environment is not in the file.
   if (keys.every((key) => valueAt(value, ['database', key]) !== config.database[key])) return;
-  const fd = openSync(file, 'r');
-  try {
-    if (protectSecret(fd, file) === null) return;
-    if (fstatSync(fd).uid === process.geteuid?.()) restrictToOwner(fd);
-    const exposed = protectSecret(fd, file);
-    if (exposed !== null)
-      throw new CodedError('KEY_FILE_PERMISSIONS', `${exposed.message} It has a database password.`);
-    log.warn({ file }, 'other users could read the database password in this file; it is now private');
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(file);
+  if (protectSecret(opened.fd, file) === null) return;
+  if (fstatSync(opened.fd).uid === process.geteuid?.()) restrictToOwner(opened.fd);
+  const exposed = protectSecret(opened.fd, file);
+  if (exposed !== null) throw new CodedError('KEY_FILE_PERMISSIONS', `${exposed.message} It has a database password.`);
+  log.warn({ file }, 'other users could read the database password in this file; it is now private');
 }
 
 function endpointsOf(

@@ -45,14 +45,12 @@ export function awaitStop<T>(stop: Promise<T>, node: Stopping, log: Logger, cloc
 /** Combines the sources of a shutdown request: signals, a message from the parent, and the parent's exit. */
 export class ShutdownTrigger {
   readonly requested: Promise<void>;
-  /** Stops listening. */
-  readonly close: () => void;
+  readonly #stopListening: () => void;
 
   constructor() {
-    let stop!: () => void;
-    this.requested = new Promise((resolve) => {
-      stop = () => resolve();
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.requested = promise;
+    const stop = (): void => resolve();
     const signals = new StopSignals({ stop, force: killSelf });
     // In a child process, leave Ctrl-C to the parent, which shuts its nodes down gracefully.
     const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);
@@ -64,12 +62,16 @@ export class ShutdownTrigger {
     process.on('disconnect', stop);
     // The parent has already exited.
     if (process.send && !process.connected) stop();
-    this.close = () => {
+    this.#stopListening = () => {
       detachInterrupt();
       detach();
       process.off('message', onMessage);
       process.off('disconnect', stop);
     };
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopListening();
   }
 }
 

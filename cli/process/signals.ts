@@ -17,7 +17,7 @@ export class StopSignals {
   constructor(handlers: { stop: (signal: NodeJS.Signals) => void; force: () => void; now?: () => number }) {
     this.#onStop = handlers.stop;
     this.#onForce = handlers.force;
-    this.#now = handlers.now ?? Date.now;
+    this.#now = handlers.now ?? (() => performance.now());
   }
 
   receive(signal: NodeJS.Signals = 'SIGTERM'): void {
@@ -40,20 +40,16 @@ export class StopSignals {
   }
 }
 
-/** A user's request to end a run. */
-export interface InterruptSignal {
+/** A user's request to end a run. Disposing of it restores the signals' usual effect. */
+export interface InterruptSignal extends Disposable {
   readonly interrupted: Promise<'interrupted'>;
-  readonly detach: () => void;
 }
 
 /** Watches for signals that ask this process to stop. A repeated signal makes it exit immediately. */
 export function watchInterrupt(names: readonly NodeJS.Signals[] = STOP_SIGNALS): InterruptSignal {
-  let stop!: (how: 'interrupted') => void;
-  const interrupted = new Promise<'interrupted'>((resolve) => {
-    stop = resolve;
-  });
+  const { promise: interrupted, resolve: stop } = Promise.withResolvers<'interrupted'>();
   const signals = new StopSignals({ stop: () => stop('interrupted'), force: () => process.exit(EXIT_FAILED) });
-  return { interrupted, detach: signals.attach(names) };
+  return { interrupted, [Symbol.dispose]: signals.attach(names) };
 }
 
 /** Runs `work`. A stop signal runs `cleanUp`, and then ends the process as that signal would have. */

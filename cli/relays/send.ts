@@ -42,7 +42,7 @@ export interface SendRelayResult {
 export async function relayOnce(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
   const { url, method, path, data, allowPrivate = [] } = options;
   checkOptions(service, options);
-  const node = new NodeClient(url, { networkId: options.networkId });
+  using node = new NodeClient(url, { networkId: options.networkId });
   try {
     const session = await node.session(options.application ?? key.address, service);
     const transport = guardedTransport(new TargetPolicy({ api: node, clock: systemClock, allowList: allowPrivate }));
@@ -66,8 +66,6 @@ export async function relayOnce(key: LoadedKey, service: string, options: SendRe
     };
   } catch (error) {
     throw withCommandAdvice(error);
-  } finally {
-    node.close();
   }
 }
 

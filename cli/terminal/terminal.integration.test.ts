@@ -43,7 +43,7 @@ const ANSWERS: Readonly<Record<string, readonly [number, string]>> = {
   '/v1/query/app': [200, JSON.stringify(actor)],
   '/v1/query/validators': [200, JSON.stringify({ page: 1, total_pages: 1, total_validators: 1, validators: [actor] })],
   '/v1/query/block': [200, JSON.stringify(block, null, 2)],
-  '/v1/query/balance': [200, `{"balance":${LARGE}}`],
+  '/v1/query/param': [200, `{"height":${LARGE}}`],
   '/v1/query/height': [400, JSON.stringify({ code: HOSTILE, message: HOSTILE })],
   '/v1/query/supply': [502, HOSTILE],
   '/v1/query/account': [200, HOSTILE],
@@ -83,7 +83,7 @@ describe('output that quotes a hostile node', () => {
   });
 
   it('keeps every digit of a number with --field', async () => {
-    assert.equal((await run('query', 'balance', ADDRESS, '--field', 'balance')).stdout, `${LARGE}\n`);
+    assert.equal((await run('query', 'param', 'any', '--field', 'height')).stdout, `${LARGE}\n`);
   });
 });
 

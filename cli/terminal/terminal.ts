@@ -145,12 +145,8 @@ function fileError(error: unknown): unknown {
 export async function confirm(question: string): Promise<boolean> {
   if (!process.stdin.isTTY)
     throw usageError(`there is no terminal to ask for confirmation. ${question} To confirm, pass --yes`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return (await terminal.question(`${printable(question)} Type yes: `)).trim() === 'yes';
-  } finally {
-    terminal.close();
-  }
+  using terminal = createInterface({ input: process.stdin, output: process.stderr });
+  return (await terminal.question(`${printable(question)} Type yes: `)).trim() === 'yes';
 }
 
 /** Asks before a key signs. For an unsigned transaction, `tx sign` asks later. @throws INTERRUPTED, USAGE */

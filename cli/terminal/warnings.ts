@@ -1,4 +1,4 @@
-const MAX_PLACES = 5;
+export const MAX_PLACES = 5;
 
 /** The first few, and the number of the others. */
 export function listPlaces(places: readonly string[]): string {
@@ -12,9 +12,7 @@ export class Warnings {
 
   /** @param problem without a final full stop */
   add(place: string, problem: string): void {
-    const places = this.#places.get(problem) ?? [];
-    places.push(place);
-    this.#places.set(problem, places);
+    this.#places.getOrInsert(problem, []).push(place);
   }
 
   lines(): string[] {

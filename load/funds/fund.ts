@@ -58,8 +58,17 @@ export function accountsOf({ seed, accounts }: FundsState): LocalSigner[] {
   }));
 }
 
-/** Pays the accounts, and gives voters a delegation. The plan has the secret seed. @throws TX_*, NODE_* */
-export async function fund(client: QueryClient, file: FundsFile, funding: Funding): Promise<WorkloadPlan> {
+/**
+ * Pays the accounts, and gives voters a delegation. The plan has the secret seed.
+ * @param signal ends it between two steps, when no payment is pending
+ * @throws TX_*, NODE_*, the signal's reason
+ */
+export async function fund(
+  client: QueryClient,
+  file: FundsFile,
+  funding: Funding,
+  signal?: AbortSignal,
+): Promise<WorkloadPlan> {
   const { network, demand, budget, payer } = funding;
   const { balance, fundingFee, maxFees, delegation } = budget;
   const hasMaxFee = hasRule(network.protocolVersion, 'memoAndMaxFee');
@@ -74,11 +83,13 @@ export async function fund(client: QueryClient, file: FundsFile, funding: Fundin
     await file.update({ pending: await Promise.all(signing) });
     const [failure] = await settlePayments(client, file);
     if (failure !== undefined) throw failure;
+    signal?.throwIfAborted();
   }
   if (demand.mix.vote) {
     const delegate = (account: LocalSigner) =>
       sendTransaction(client, messages.delegateStake({ signer: account.address, ...delegation! }), account, {});
     await Promise.all(accounts.map(delegate));
+    signal?.throwIfAborted();
   }
   return {
     networkId: network.id,

@@ -17,17 +17,26 @@ import { readNetwork } from './network.ts';
 import { refund } from './refund.ts';
 
 const CRASHES = 24;
-const chain = await TestNetwork.start(temporaryDirectory(), { genesis: { empty_block_interval_ms: 100 } });
+const chain = await TestNetwork.start(temporaryDirectory());
 after(() => chain.stop());
 const client = chain.client(1);
 const network = await readNetwork([client.url]);
 const payer = signerFromKey(seedsIn(chain.layout.accounts)[0]!);
 const demand = { mix: { transfer: 9, vote: 1 }, mixSeed: 0, accounts: 3, requests: 1_000, seconds: 1 };
+const funding = { network, demand, budget: planBudget(network, demand), payer };
+
+/**
+ * A transaction that has lost a race is given up only after some blocks. This thread makes them, so that they cannot
+ * outrun it when it lacks CPU time, and let its transactions expire.
+ */
+const withBlocks = <T>(work: Promise<T>): Promise<T> => chain.advanceDuring(work, { pauseMs: 100 });
+
+const refundOne = (directory: string) =>
+  withFundsFile(directory, null, async (file) => ({ releaseHeight: await refund(client, file), ...file.state }));
 
 /** A run that stops for ever after sending this many requests. Returns a copy of its directory at that moment. */
 function runUntil(lastRequest: number): Promise<{ directory: string; requests: number }> {
   const [live, directory] = [temporaryDirectory(), temporaryDirectory()];
-  const funding = { network, demand, budget: planBudget(network, demand), payer };
   const own = new NodeClient(client.url, { connections: 64 });
   let requests = 0;
   return new Promise((resolve, reject) => {
@@ -55,17 +64,30 @@ function runUntil(lastRequest: number): Promise<{ directory: string; requests: n
   });
 }
 
+test('a refund reports what is unbonding, and returns it at the release height', async () => {
+  // From here on only this run makes blocks, and too few for an unbonding period.
+  await chain.advanceUntil('an empty mempool', async () => (await chain.pending(1)) === 0);
+  const [directory, before] = [temporaryDirectory(), await client.balance(payer.address)];
+  await withFundsFile(directory, newFundsState(funding), (file) => fund(client, file, funding));
+  const { fees, outstanding, urls, releaseHeight } = await refundOne(directory);
+  assert.ok(outstanding >= BigInt(demand.accounts) * funding.budget.delegation!.amount, `${outstanding} are left`);
+  assert.deepEqual([urls, await client.balance(payer.address)], [network.urls, before - fees - outstanding]);
+
+  await chain.advanceTo(releaseHeight!);
+  const final = await refundOne(directory);
+  assert.deepEqual([final.outstanding, final.urls, final.releaseHeight], [0n, null, null]);
+  assert.equal(await client.balance(payer.address), before - final.fees);
+});
+
 test('after a crash at any request, the payer has paid exactly what the runs report', async () => {
   const before = await client.balance(payer.address);
-  const whole = await runUntil(Number.POSITIVE_INFINITY);
+  const whole = await withBlocks(runUntil(Number.POSITIVE_INFINITY));
   const { fraction } = seededRandom(BigInt(process.env.SEED ?? 1));
   const points = Array.from({ length: CRASHES }, (_, at) => Math.ceil((whole.requests * (at + fraction())) / CRASHES));
-  const runs = [whole, ...(await Promise.all(points.map(runUntil)))];
+  const runs = [whole, ...(await withBlocks(Promise.all(points.map(runUntil))))];
   const directories = runs.map(({ directory }) => directory).filter((one) => existsSync(join(one, 'funds.json')));
-  const refundOne = (directory: string) =>
-    withFundsFile(directory, null, async (file) => ({ releaseHeight: await refund(client, file), ...file.state }));
   const refundAll = async () => {
-    const states = await Promise.all(directories.map(refundOne));
+    const states = await withBlocks(Promise.all(directories.map(refundOne)));
     const taken = states.reduce((sum, { fees, outstanding }) => sum + fees + outstanding, 0n);
     assert.equal(before - (await client.balance(payer.address)), taken);
     for (const { fees, max_cost } of states) assert.ok(fees > 0n && fees <= max_cost, `${fees} of ${max_cost}`);
@@ -73,8 +95,8 @@ test('after a crash at any request, the payer has paid exactly what the runs rep
   };
 
   const unbonding = (await refundAll()).filter(({ outstanding }) => outstanding > 0n);
-  assert.ok(unbonding.length > 0 && unbonding.every(({ urls, releaseHeight }) => urls && releaseHeight));
-  await chain.reaches(Math.max(...unbonding.map(({ releaseHeight }) => releaseHeight!)));
+  assert.ok(unbonding.every(({ urls, releaseHeight }) => urls && releaseHeight));
+  await chain.advanceTo(Math.max(...unbonding.map(({ releaseHeight }) => releaseHeight!)));
   const final = await refundAll();
   assert.ok(final.every(({ outstanding, urls }) => outstanding === 0n && urls === null));
 
@@ -87,7 +109,7 @@ test('after a crash at any request, the payer has paid exactly what the runs rep
     {},
   );
   const balance = await client.balance(payer.address);
-  await Promise.all(directories.map(refundOne));
+  await withBlocks(Promise.all(directories.map(refundOne)));
   assert.ok((await client.balance(payer.address)) - balance >= 10n ** 6n - fee);
 });
 

@@ -10,7 +10,7 @@ import type { Environment } from '../record/run.ts';
 
 /** What a run must know of a network before it spends anything. */
 export interface Network {
-  /** They may have a login. Those in `nodes` can be shown. */
+  /** They may have a login. Those in `nodes` have none, but may have a key in their path. */
   readonly urls: readonly string[];
   readonly nodes: Environment['nodes'];
   readonly id: string;

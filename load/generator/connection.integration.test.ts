@@ -4,13 +4,13 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { createCertificate } from '#test/support/certificate.ts';
 import { outputOf } from '#test/support/command.ts';
 import { listenLocally } from '#test/support/http.ts';
 import { ResponseReader } from './response-reader.ts';
 
-it('reads a response of each framing, however it is split', () => {
+it('reads a response of each framing, however it is split', async () => {
   const framing = fc.constantFrom(
     'Content-Length: 5\r\n\r\nab\r\nc',
     'Transfer-Encoding: chunked\r\n\r\n4;x=y\r\nab\r\n\r\n1\r\nc\r\n0\r\nTrailer: z\r\n\r\n',
@@ -23,7 +23,7 @@ it('reads a response of each framing, however it is split', () => {
     assert.deepEqual(responses.pop() ?? reader.end(), { status: 200, body: 'ab\r\nc' });
     assert.ok(responses.every((one) => one === null));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('sends a URL’s path, query and login over TLS, directly and through a proxy, to a trusted server only', async (t) => {
@@ -40,7 +40,7 @@ it('sends a URL’s path, query and login over TLS, directly and through a proxy
   });
   const proxied = { PATH: process.env.PATH, HTTPS_PROXY: await listenLocally(proxy) };
   t.after(() => [server, proxy].map((one) => one.close()));
-  const script = `const { Connection } = await import('${new URL('./connection.js', import.meta.url)}');
+  const script = `const { Connection } = await import('${new URL('./connection.ts', import.meta.url)}');
     for (const host of ['127.0.0.1:${port}', 'backend.invalid']) {
       const connection = new Connection('https://a:b@' + host + '/rpc?key=1');
       console.log(Object.values(await connection.request('/v1?to=2')).join());

@@ -75,7 +75,7 @@ class StandInChain {
       '/rpc/v1/query/tx_hashes': this.blocks.slice(from).map((hashes, at) => ({ height: from + at, hashes })),
       '/rpc/v1/query/tx': { result_code: this.resultCode, error: 'closed' },
       '/rpc/v1/query/unconfirmed_txs': { transactions: this.mempool.map((hash) => ({ hash })), total_txs: 1 },
-      '/rpc/v1/query/balance': { balance: 1 },
+      '/rpc/v1/query/balance': { balance: '1' },
     };
     if (pathname in queries) return [200, queries[pathname]];
     const fault = this.#requests++ % 11;

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { setImmediate as afterIo } from 'node:timers/promises';
 import { Piscina } from 'piscina';
+import { entryUrl } from '#runtime/built.ts';
 import type { SignedTransaction, TransferSupply, WorkloadPlan } from './plan.ts';
 import { type Range, TransactionSource } from './transactions.ts';
 
@@ -77,7 +78,7 @@ export class Signer {
 
   async #addLane(): Promise<void> {
     const pool = new Piscina<Range, SignedTransaction[]>({
-      filename: new URL('./load-worker.js', import.meta.url).href,
+      filename: entryUrl('./load-worker', import.meta.url).href,
       name: 'signRange',
       workerData: this.#plan,
       minThreads: 1,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { decodeHistograms, percentileMs, recordMs } from '../record/histogram.ts';
 import { MAX_INTERVALS } from '../record/run.ts';
 import { countTransactions, LoadStep } from './step.ts';
@@ -16,7 +16,7 @@ function track(count: number) {
   return { timeline, step, tracker, all, latenciesMs };
 }
 
-it('counts each transaction in one state, and every one that is in a block as committed, in any order of events', () => {
+it('counts each transaction in one state, and every one that is in a block as committed, in any order of events', async () => {
   const name = fc.constantFrom('bulk', 'wallet', 'unanswered', 'accepted', 'refused', 'seen', 'missing', 'withdraw');
   const events = fc.array(fc.tuple(name, fc.nat(5), fc.nat(2), fc.nat(1_000)), { size: 'large' });
   const property = fc.property(events, (list) => {
@@ -70,7 +70,7 @@ it('counts each transaction in one state, and every one that is in a block as co
     );
     assert.equal(decodeHistograms(...intervals.map(({ latency }) => latency)).totalCount, committed);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 it('merges intervals when they would be too many, and keeps their totals', () => {

@@ -1,7 +1,7 @@
 /** Kills actors under load, one at a time. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { waitUntilRunning } from '#nodes/actor-wait.ts';
 import { AdminClient, findActor } from '#nodes/admin.ts';
+import { killActor, waitForRecovery } from '#nodes/kill-actor.ts';
 import { CodedError } from '#runtime/errors.ts';
 import type { Crash, Step } from '../record/run.ts';
 
@@ -44,11 +44,8 @@ export async function crashActors(
 
 /** @returns the time until the actor and its dependents were running again, by their supervisor's clock */
 async function crash(admin: AdminClient, name: string): Promise<number> {
-  const before = await admin.status();
   // Unlike the other faults, this one does not count towards the restart limit, so it cannot stop the node.
-  await admin.kill(name, 'terminate');
-  const recoveries = [name, ...findActor(before, name).dependents].map((one) =>
-    waitUntilRunning(admin, one, { after: findActor(before, one).incarnation, limitMs: RECOVERY_LIMIT_MS }),
-  );
+  const { victim, dependents } = await killActor(admin, name, 'terminate');
+  const recoveries = [victim, ...dependents].map((actor) => waitForRecovery(admin, actor, RECOVERY_LIMIT_MS));
   return Math.max(...(await Promise.all(recoveries)).map(({ recovery_ms }) => recovery_ms ?? 0));
 }

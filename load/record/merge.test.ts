@@ -17,12 +17,12 @@ test('the requests of shards add up, also where their intervals differ, and thei
   const { steps, intervals } = runSchema.parse(mergeShards('all', shards));
   const { rate, transactions, latency } = steps.at(-1)!;
   assert.deepEqual([rate, transactions.committed, decodeHistograms(latency).totalCount], [60, 420, 420]);
-  for (const of of [(one: Interval) => one.committed, (one: Interval) => decodeHistograms(one.latency).totalCount])
+  for (const count of [(one: Interval) => one.committed, (one: Interval) => decodeHistograms(one.latency).totalCount])
     assert.equal(
-      sumOf(intervals, of),
+      sumOf(intervals, count),
       sumOf(
         shards.flatMap((one) => one.intervals),
-        of,
+        count,
       ),
     );
   assert.deepEqual(

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findActor } from '#nodes/admin.ts';
+import { hasRecovered, killActor } from '#nodes/kill-actor.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
 import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
@@ -97,21 +98,16 @@ export class Chaos {
   /** An actor has recovered when a later incarnation of it and all other actors of its node are running. */
   async #hitActor(member: Member, act: ActorAct, name: string): Promise<string> {
     const { node, observer } = member;
-    let pid: number | null = null;
-    let killedMs = 0;
     // This may need retries if another actor of the node has just crashed.
-    const victim = await this.#until(`${name} could not be injected`, async () => {
-      const found = findActor(await servingActors(member), act.actor);
-      pid = node.status.pid;
-      killedMs = performance.now();
-      await observer.admin.kill(act.actor, act.by);
-      return found;
+    const { pid, victim, sentMs } = await this.#until(`${name} could not be injected`, async () => {
+      await servingActors(member);
+      return { pid: node.status.pid, ...(await killActor(observer.admin, act.actor, act.by)) };
     });
     const actor = await this.#until(name, async () => {
       const found = findActor(await servingActors(member), act.actor);
-      return found.incarnation > victim.incarnation || node.status.pid !== pid ? found : undefined;
+      return hasRecovered(found, victim) || node.status.pid !== pid ? found : undefined;
     });
-    const afterMs = performance.now() - killedMs;
+    const afterMs = performance.now() - sentMs;
     // A restarted node process has no record of this crash.
     const isSameProcess = node.status.pid === pid;
     const recoveryMs = isSameProcess ? actor.recovery_ms : null;

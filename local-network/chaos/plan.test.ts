@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import {
   ACTOR_FAULTS,
   CHAOS_ACTORS,
@@ -28,8 +28,8 @@ function actsOf(mode: ChaosMode, nodes: number, seed: number): { covering: Chaos
 const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 describe('the chaos plan', () => {
-  it('is the same for the same seed, and differs for another seed', () => {
-    fc.assert(
+  it('is the same for the same seed, and differs for another seed', async () => {
+    await fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         assert.deepEqual(actsOf(mode, nodes, seed), actsOf(mode, nodes, seed));
       }),
@@ -38,8 +38,8 @@ describe('the chaos plan', () => {
     assert.equal(plans.size, 50);
   });
 
-  it('begins with every kind of actor, ten actor crashes, and every fault', () => {
-    fc.assert(
+  it('begins with every kind of actor, ten actor crashes, and every fault', async () => {
+    await fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         const { covering } = actsOf(mode, nodes, seed);
         const onActors = covering.filter((act) => act.kind === 'actor');
@@ -56,8 +56,8 @@ describe('the chaos plan', () => {
     );
   });
 
-  it('targets only what exists, stays within bounds, and continues in its mode', () => {
-    fc.assert(
+  it('targets only what exists, stays within bounds, and continues in its mode', async () => {
+    await fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         const { all } = actsOf(mode, nodes, seed);
         for (const act of all) {

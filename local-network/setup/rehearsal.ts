@@ -38,8 +38,7 @@ export async function writeRehearsal(
   const throwaway = new Map<string, DevnetKey>(nodes);
   for (const [name, address] of keys) {
     if (isGroupAddress(fromHex(address))) continue;
-    const key = throwaway.get(address) ?? newDevnetKey();
-    throwaway.set(address, key);
+    const key = throwaway.getOrInsertComputed(address, () => newDevnetKey());
     await createKey(layout.accounts, { name, seed: key.seed, unencrypted: true });
   }
   const swapHex = (address: string): string => throwaway.get(address)?.address ?? address;

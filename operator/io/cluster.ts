@@ -155,7 +155,7 @@ async function request<T>(purpose: string, call: Promise<T>): Promise<T> {
     return await call;
   } catch (error) {
     if (!(error instanceof ApiException)) {
-      throw new CodedError('OPERATOR_API_FAILED', `Cannot ${purpose}: ${toErrorRecord(error).message}`);
+      throw new CodedError('OPERATOR_API_FAILED', `Cannot ${purpose}: ${describeFailure(error)}`);
     }
     const { code: status, body } = error;
     const isConflict = status === 409 || (status === 404 && !purpose.startsWith('list'));
@@ -166,6 +166,13 @@ async function request<T>(purpose: string, call: Promise<T>): Promise<T> {
     const message = `Cannot ${purpose}: ${reason}${isConflict ? '' : fix}`;
     throw new CodedError(isConflict ? 'OPERATOR_CONFLICT' : 'OPERATOR_API_FAILED', message, { status });
   }
+}
+
+/** `fetch` says only "fetch failed". The cause has the reason, or one reason for each address of the host. */
+function describeFailure(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(describeFailure).join(', ');
+  if (error instanceof TypeError && error.cause !== undefined) return describeFailure(error.cause);
+  return toErrorRecord(error).message;
 }
 
 /** The client returns the body of an error as text or as parsed JSON, depending on the call. */

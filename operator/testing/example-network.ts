@@ -8,7 +8,7 @@ export interface Schema {
   readonly default?: unknown;
 }
 
-const crd = parse(readFileSync(new URL('../../../operator/manifests/crd.yaml', import.meta.url), 'utf8'));
+const crd = parse(readFileSync(new URL('../manifests/crd.yaml', import.meta.url), 'utf8'));
 export const { spec: specSchema, status: statusSchema } = crd.spec.versions[0].schema.openAPIV3Schema.properties;
 
 /** Applies defaults as the API server does. */

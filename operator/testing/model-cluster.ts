@@ -187,8 +187,7 @@ export class ModelCluster {
 
   #performOnValidator(action: Extract<Action, { id: number }>, revision: string): void {
     const { id } = action;
-    const own = this.objects.get(id) ?? {};
-    this.objects.set(id, own);
+    const own = this.objects.getOrInsert(id, {});
     const { workload, pod, volume, key } = own;
     const isActive = this.chain?.active.includes(key?.address ?? '') === true;
     const fresh = { resourceVersion: this.#uid(), revision, replicas: 1, isObserved: false };

@@ -1,12 +1,12 @@
 import type { Logger } from 'pino';
 import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client';
 import type { Clock } from '../clock.ts';
-import type { Links } from '../messaging/links.ts';
 import type { MessageOf, Protocol } from '../messaging/protocol.ts';
 import type { Random } from '../random.ts';
 import type { Tracer } from '../tracing/span.ts';
 import type { Behaviour, Peer } from './behaviour.ts';
 import type { HandlerLimit, HangDetector } from './dispatch/hang-detector.ts';
+import type { Layer, LayerHost } from './layer.ts';
 
 export * from './behaviour.ts';
 
@@ -27,8 +27,6 @@ export interface Context<P extends Protocol, C> {
   emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>, trace?: string): void;
   /** Collects the metrics of the threads that respond in time. Available only to an actor that declares `observes`. */
   observe(timeoutMs: number): Promise<Observation[]>;
-  /** Its links, for a layer that has handles of its own. */
-  readonly links?: Links;
   /** Present only if tracing is enabled. */
   readonly tracer?: Tracer | undefined;
   /** Sets how far this actor may exceed the supervisor's memory limits, for data whose size it bounds itself. */
@@ -58,13 +56,10 @@ export interface ActorDefinition<P extends Protocol, C> {
   readonly observes?: boolean;
   /** True if a sample of a message says nothing about it. The quarantine then reads every message in full. */
   readonly hasOpaqueBodies?: boolean;
-  /**
-   * True for an instance of a pool, whose sender counts its unfinished messages. So it also answers a request that is
-   * too late, and its one-way messages arrive as requests with an infinite deadline.
-   */
-  readonly answersAll?: boolean;
   /** A node's own actors have none, because they wait for as long as their database is unreachable. */
   readonly handlerLimit?: HandlerLimit;
+  /** Called once, before `start`. */
+  readonly createLayer?: ((host: LayerHost) => Layer) | undefined;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
   start(context: Context<P, C>): Behaviour<P, C> | Promise<Behaviour<P, C>>;
 }

@@ -4,11 +4,10 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { expose } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import type { Logger } from 'pino';
-import { systemClock } from '../clock.ts';
+import { afterIo, systemClock } from '../clock.ts';
 import { withCode } from '../errors.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { isWorkerIdle } from './dispatch/hang-probes.ts';
-import { allowTermination } from './http-termination.ts';
 import { createControl, type Thread } from './serve-control.ts';
 import { Collector, compactAfterStart } from './vitals/collector.ts';
 import { countWasmMemories } from './vitals/external-memory.ts';
@@ -17,12 +16,8 @@ import { recordFlushes } from './vitals/flushes.ts';
 import { LoopDelay } from './vitals/loop-delay.ts';
 import { readTaskStat, threadCpuSeconds } from './vitals/task-stat.ts';
 
-/** CPU time may be read from a file, so it is refreshed only once in this many heartbeats. */
-const BEATS_PER_CPU_READING = 2;
-
 // A bundle evaluates its actor's modules before it calls `serveThread`.
 countWasmMemories();
-allowTermination();
 
 /** What differs between the thread of a node's actor and that of a program's. */
 interface ThreadParts extends Pick<Thread, 'load' | 'meterThread'> {
@@ -70,7 +65,7 @@ export function serveThread({ load, meterThread, createLog, started, stopped }: 
 
 /** Throws in a separate task, so that no caller on the stack can catch the error. */
 function crash(error: unknown): void {
-  setImmediate(() => {
+  afterIo(() => {
     const end = (): never => {
       throw withCode(error);
     };
@@ -97,7 +92,6 @@ export function notify(notice: Notice): void {
 /** Starts the heartbeats, and returns a function that adds one. */
 function keepBeating(thread: Thread, { beatMs, maxExternalMb }: WorkerStart): () => void {
   const collector = new Collector(thread.box, maxExternalMb, systemClock.monotonicMs());
-  let beats = 0;
   let cpuSeconds = 0;
   let dueMs = Number.POSITIVE_INFINITY;
   const beat = (lateMs = 0): void => {
@@ -106,7 +100,7 @@ function keepBeating(thread: Thread, { beatMs, maxExternalMb }: WorkerStart): ()
     });
   };
   const tick = (): void => {
-    if (beats++ % BEATS_PER_CPU_READING === 0) cpuSeconds = threadCpuSeconds();
+    cpuSeconds = threadCpuSeconds();
     const nowMs = systemClock.monotonicMs();
     const lateMs = Math.max(0, nowMs - dueMs);
     beat(lateMs);

@@ -1,3 +1,4 @@
+// @built: it reads the bundles
 /** Every thread of a program reads these files when it starts. So they hold only what the library uses. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,15 +1,20 @@
 import type { Listener } from '../actor/behaviour.ts';
 import type { Handler } from '../actor/dispatch/dispatcher.ts';
+import type { Loss } from '../actor/layer.ts';
 import { systemClock } from '../clock.ts';
+import type { CodedError } from '../errors.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { Death } from '../supervision/threads/thread.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
+import { adaptHandlers } from './calls/handlers.ts';
 import type { Log } from './define-actor.ts';
-import { adaptHandlers } from './handlers.ts';
 import type { SuperviseOptions } from './system-types.ts';
 import { copyError, unwrapError } from './values/errors.ts';
 
-type Loss = Parameters<NonNullable<SuperviseOptions['onLoss']>>[0];
+/** What ended a thread, as the program sees it. */
+export function crashOf({ reason, thrown }: Death): CodedError {
+  return thrown === undefined ? unwrapError(reason) : copyError(thrown);
+}
 
 /** Calls a program's functions on the supervisor's thread. Their errors are logged, and never reach the supervisor. */
 export class Callbacks {
@@ -41,10 +46,11 @@ export class Callbacks {
     this.#call('onLoss', () => this.#options.onLoss?.(loss));
   }
 
-  died(name: string, { reason, thrown, orderly }: Death, willRestart: boolean): void {
+  died(name: string, death: Death, willRestart: boolean): void {
+    const { reason, thrown, orderly } = death;
     // A transient actor that has done its work has not crashed.
     if (orderly && !willRestart) return;
-    const error = thrown === undefined ? unwrapError(reason) : copyError(thrown);
+    const error = crashOf(death);
     // A thread logs only the errors that end it, and not those of its start.
     if (thrown === undefined && error !== reason) this.#log.error({ child: name, err: error }, 'actor could not start');
     this.#call('onCrash', () => this.#options.onCrash?.({ name, error, willRestart }));

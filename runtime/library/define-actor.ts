@@ -1,16 +1,23 @@
-import type { Behaviour, Envelope, Peer } from '../actor/behaviour.ts';
+import type { Behaviour, Envelope } from '../actor/behaviour.ts';
 import type { MessageOf, Protocol, ReplyOf, RequestOf } from '../messaging/protocol.ts';
 
 /** `AbortSignal`, written so that a program compiles without the types of Node.js or the DOM. */
 type Signal = typeof globalThis extends { AbortSignal: { prototype: infer S } } ? S : { readonly aborted: boolean };
 
-export interface TellOptions {
+export interface EmitOptions {
+  /** Drops the message and returns false, instead of throwing, if the receiver is full or stopped. */
+  readonly mayDrop?: boolean | undefined;
+}
+
+interface CallOptions {
   /** A pool gives all calls with the same key to the same instance, in order. Any other actor ignores it. */
   readonly key?: string | number | bigint | undefined;
   readonly trace?: string;
 }
 
-export interface AskOptions extends TellOptions {
+export interface TellOptions extends CallOptions, EmitOptions {}
+
+export interface AskOptions extends CallOptions {
   /** Includes the time for which the request waits for its turn. */
   readonly timeoutMs?: number;
   /** Rejects the call with ABORT_ERR. It is skipped if it has not begun, and otherwise its handler's signal aborts. */
@@ -18,19 +25,23 @@ export interface AskOptions extends TellOptions {
 }
 
 /** The handle of another actor, or of a pool. It stays valid across restarts. */
-export interface ActorHandle<P extends Protocol> extends Peer<P> {
-  /** Sends a one-way message, at most once. Returns false if it was dropped because the receiver is down or full. */
-  tell<K extends keyof P['tell'] & string>(
-    type: K,
-    body: MessageOf<P['tell'][K]>,
-    options?: TellOptions | string,
-  ): boolean;
-  /** Resolves with the reply. @throws ACTOR_RESTARTED, MAILBOX_FULL, DEADLINE_EXCEEDED, ABORT_ERR, or the handler's error */
+export interface ActorHandle<P extends Protocol> {
+  /**
+   * Sends a one-way message, which waits for a receiver that is restarting. Returns false only if it was dropped.
+   * @throws MAILBOX_FULL, ACTOR_DOWN, SUPERVISOR_STOPPED
+   */
+  tell<K extends keyof P['tell'] & string>(type: K, body: MessageOf<P['tell'][K]>, options?: TellOptions): boolean;
+  /**
+   * Resolves with the reply, and waits for a receiver that is restarting.
+   * @throws ACTOR_RESTARTED, ACTOR_DOWN, MAILBOX_FULL, DEADLINE_EXCEEDED, ABORT_ERR, or the handler's error
+   */
   ask<K extends keyof P['ask'] & string>(
     type: K,
     body: RequestOf<P['ask'][K]>,
     options?: AskOptions,
   ): Promise<ReplyOf<P['ask'][K]>>;
+  /** False while the receiver is full. Stop accepting work from outside until it is true again. */
+  readonly ready: boolean;
   /**
    * Resolves when the next message fits. It also waits through a restart, by default for up to ten minutes in all.
    * @throws MAILBOX_FULL, ACTOR_RESTARTED, ACTOR_DOWN, SUPERVISOR_STOPPED
@@ -54,9 +65,8 @@ export interface ActorContext<P extends Protocol, C = unknown> {
   readonly log: Log;
   /** Returns the handle of an actor in `uses`. @throws ACTOR_UNKNOWN */
   peer<Q extends Protocol>(protocol: Q): ActorHandle<Q>;
-  /** Sends an event to every actor that listens to it. Returns false if one of them is down or full. */
-  // biome-ignore lint/suspicious/noExplicitAny: a boolean, but released programs also return it as `void`
-  emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>): any;
+  /** Sends an event to every actor that listens to it. Returns false only if it was dropped. @throws MAILBOX_FULL */
+  emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>, options?: EmitOptions): boolean;
   /** Resolves when the next event fits for every listener. See `room` of a peer. */
   room(timeoutMs?: number): Promise<void>;
   /** Crashes this actor, which takes no further message. */

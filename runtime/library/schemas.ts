@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { LANES, type Protocol } from '../messaging/protocol.ts';
 import { attempt } from '../util/attempt.ts';
+import { moduleUrlOf } from './actor-module.ts';
 import {
   type Check,
   expect,
@@ -15,7 +16,7 @@ import {
   strictObject,
   withDefault,
 } from './checks.ts';
-import { MAX_ACTORS } from './roster.ts';
+import { MAX_ACTORS } from './registry.ts';
 import { Conversion, hasEmptyClone } from './values/convert.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
@@ -70,7 +71,7 @@ export function handlersCheck({ tell, ask }: Protocol, listens: readonly Protoco
   });
 }
 
-const url = expect<string>("a URL, such as import.meta.resolve('./actor.js')", (value) =>
+const url = expect<string>("a URL, such as import.meta.resolve('./actor.js'), or an absolute path", (value) =>
   URL.canParse(value as string),
 );
 
@@ -90,11 +91,15 @@ const pool = strictObject({
 
 export const checkChild = strictObject({
   protocol,
-  module: optional((value, path) => url(String((value as URL | null)?.href ?? value), path)),
+  module: optional((value, path) => url(moduleUrlOf(value), path)),
   actor: anything,
   config,
   pool: optional(pool),
   restart: withDefault(oneOf(['permanent', 'transient', 'temporary']), 'permanent'),
+  failsAlone: withDefault(
+    expect<boolean>('true or false', (value) => typeof value === 'boolean'),
+    false,
+  ),
   dependents: withDefault(strings, []),
   startTimeoutMs: withDefault(duration, 30_000),
   shutdownMs: withDefault(duration, SHUTDOWN_MS),

@@ -126,11 +126,36 @@ test('the supervisor has the timers and the class of errors that the program imp
   assert.deepEqual(new Installation(programOf(expression, { before })).run().result, ['BAD', true]);
 });
 
-test('a program that has bundled the library can run its actors on one thread', () => {
-  const installation = new Installation(programOf(ECHO, { child: 'actor' }));
+function bundled(program: string, format = 'esm'): Installation {
+  const installation = new Installation(program);
   const esbuild = fileURLToPath(new URL('../node_modules/.bin/esbuild', BUILT));
-  const options = ['--bundle', '--format=esm', '--platform=node', '--outfile=program.js', '--allow-overwrite'];
-  execFileSync(esbuild, ['program.js', '--log-level=warning', ...options], { cwd: installation.root });
+  const options = ['--bundle', `--format=${format}`, '--platform=node', '--outfile=program.js', '--allow-overwrite'];
+  execFileSync(esbuild, ['program.js', '--log-level=error', ...options], { cwd: installation.root });
   rmSync(join(installation.root, 'threads'), { recursive: true });
-  assert.deepEqual(installation.run(), { result: { value: 1 }, stderr: '' });
+  if (format === 'cjs') writeFileSync(join(installation.root, 'package.json'), '{}');
+  return installation;
+}
+
+test('a program that has bundled the library can run its actors on one thread', () => {
+  assert.deepEqual(bundled(programOf(ECHO, { child: 'actor' })).run(), { result: { value: 1 }, stderr: '' });
 });
+
+test('a program that has bundled the library is told how its actors can have threads', () => {
+  const program = `import { supervise } from './threads/actors.js'; import { protocol } from './actor.js';
+    supervise([{ protocol, module: '/actor.js' }]).catch(({ code, message }) => console.log(JSON.stringify(code + message)));`;
+  for (const format of ['esm', 'cjs'])
+    assert.match(
+      bundled(program, format).run().result as string,
+      /^ACTOR_SPEC_INVALID.*Keep its package out of your bundle/,
+    );
+});
+
+for (const flag of ['--jitless', '--frozen-intrinsics']) {
+  test(`an actor answers, fails, logs and restarts under ${flag}`, () => {
+    const expression = `[await peer.ask('fail', {}).catch(({ name, code, message }) => [name, code, message]),
+      (await peer.ask('warn', {}), await system.restartActor(protocol), ${ECHO})]`;
+    const { result, stderr } = new Installation(programOf(expression)).run(flag);
+    assert.deepEqual(result, [['CodedError', 'BAD', 'bad'], { value: 1 }]);
+    assert.match(stderr, /from the actor/);
+  });
+}

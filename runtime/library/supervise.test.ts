@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineActor, defineProtocol, message, request, supervise } from '../index.ts';
 
-const LIBRARY = new URL('../index.js', import.meta.url).href;
+const LIBRARY = new URL('../index.ts', import.meta.url).href;
 const QUIET = { logLevel: 'silent' } as const;
 const echo = defineProtocol('echo', { tell: { crash: message() }, ask: { say: request() }, emit: { said: message() } });
 const front = defineProtocol('front', { ask: { say: request() } });
@@ -33,9 +33,8 @@ const FRONT = {
   } };`),
 };
 
-test('actors exchange requests and events, outlive bad messages, and stop when one crashes too often', async (t) => {
-  const system = await supervise([ECHO, { ...FRONT, config: 7 }], { ...QUIET, maxRestarts: 0 });
-  t.after(() => system.stop());
+test('actors exchange requests and events, outlive bad messages, and stop when one crashes too often', async () => {
+  await using system = await supervise([ECHO, { ...FRONT, config: 7 }], { ...QUIET, maxRestarts: 0 });
   const peer = system.peer(echo);
   assert.throws(() => system.peer(defineProtocol('other', {})), { code: 'ACTOR_UNKNOWN', message: /echo, front/ });
   assert.throws(() => peer.tell('say' as 'crash', {}), { code: 'MESSAGE_UNKNOWN', message: /declares: crash/ });
@@ -51,14 +50,39 @@ test('actors exchange requests and events, outlive bad messages, and stop when o
   );
 });
 
-test('an actor may be an instance of a class', async (t) => {
+test('`await using` finishes the messages and stops the actors, also after an error or a stop', async () => {
+  const seen: string[] = [];
+  const actor = defineActor({
+    protocol: echo,
+    start: () => ({
+      tell: { crash: () => seen.push('message') },
+      ask: { say: (body) => body },
+      stop: () => seen.push('stop'),
+    }),
+  });
+  await assert.rejects(
+    async () => {
+      await using system = await supervise([{ protocol: echo, actor }], QUIET);
+      system.peer(echo).tell('crash', {});
+      throw new Error('the program failed');
+    },
+    { message: 'the program failed' },
+  );
+  assert.deepEqual(seen.splice(0), ['message', 'stop']);
+  {
+    await using system = await supervise([{ protocol: echo, actor }], QUIET);
+    await system.stop();
+  }
+  assert.deepEqual(seen, ['stop']);
+});
+
+test('an actor may be an instance of a class', async () => {
   const module = moduleOf(`export default { protocol: front, start: () => new class {
     #isReady = false;
     ask = { say: () => ({ isReady: this.#isReady }) };
     ready() { this.#isReady = true; }
   } };`);
-  const system = await supervise([{ protocol: front, module }], QUIET);
-  t.after(() => system.stop());
+  await using system = await supervise([{ protocol: front, module }], QUIET);
   assert.deepEqual(await system.peer(front).ask('say', {}), { isReady: true });
 });
 
@@ -78,10 +102,9 @@ test('a configuration keeps the text of a URL, and its shared memory', async () 
   assert.deepEqual([urls, shared[0]], [['http://localhost/7'], 7]);
 });
 
-test('a toJSON() that throws or never ends fails only its own call', async (t) => {
+test('a toJSON() that throws or never ends fails only its own call', async () => {
   const actor = defineActor({ protocol: front, start: () => ({ ask: { say: (body) => body } }) });
-  const system = await supervise([{ protocol: front, actor }], QUIET);
-  t.after(() => system.stop());
+  await using system = await supervise([{ protocol: front, actor }], QUIET);
   const endless = (): object => Object.create({ toJSON: endless });
   for (const value of [Object.create({ toJSON: () => JSON.parse('') }), endless()])
     await assert.rejects(system.peer(front).ask('say', { value }), { code: 'VALUE_UNSUPPORTED' });

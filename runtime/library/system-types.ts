@@ -9,7 +9,7 @@ import type { ActorHandle } from './define-actor.ts';
 /** One actor to run. docs/reference/actors.md lists the defaults. */
 export interface ChildOptions<P extends Protocol = Protocol> {
   readonly protocol: P;
-  /** The URL of the module whose default export is the actor. */
+  /** The URL or absolute path of the module whose default export is the actor. */
   readonly module?: string | { readonly href: string };
   /** For tests, in place of `module`: the actor itself, which then runs on the calling thread. */
   readonly actor?: { readonly protocol: Protocol; start(context: never): unknown };
@@ -23,9 +23,12 @@ export interface ChildOptions<P extends Protocol = Protocol> {
     readonly maxPending?: number;
   };
   readonly restart?: RestartPolicy;
+  /** If it crashes too often, it stays down and the other actors go on. By default, the supervisor then gives up. */
+  readonly failsAlone?: boolean;
   /** The names of the actors that restart with this one. */
   readonly dependents?: readonly string[];
   readonly startTimeoutMs?: number;
+  /** How long a stop waits for the next message to finish, and then for `stop()`. */
   readonly shutdownMs?: number;
   /** The longest time for which its event loop may be blocked. */
   readonly stallMs?: number;
@@ -77,20 +80,26 @@ export interface ActorSystem {
     child: ChildOptions<P>,
     options?: { readonly name?: string; readonly on?: SuperviseOptions['on'] },
   ): Promise<ActorHandle<P>>;
-  /** Gracefully stops a child that was added, and forgets it. @throws ACTOR_UNKNOWN, ACTOR_SPEC_INVALID, SUPERVISOR_STOPPED */
+  /** Gracefully stops a child that was added, and forgets it. @throws ACTOR_SPEC_INVALID, or as `stopActor` */
   removeActor(actor: Protocol | string): Promise<void>;
   /** Starts or gracefully stops instances of a pool. @throws as `removeActor`, or the error of a new instance */
   resize(actor: Protocol | string, size: number): Promise<void>;
   /** Restarts an actor and its dependents gracefully. @throws ACTOR_UNKNOWN, ACTOR_DOWN, SUPERVISOR_STOPPED */
   restartActor(actor: Protocol | string): Promise<void>;
-  /** Stops one actor gracefully. @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED */
+  /** Stops one actor gracefully. @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED, MESSAGES_ABANDONED */
   stopActor(actor: Protocol | string): Promise<void>;
   /** Like `restartActor`, but only for an actor that was stopped or has ended. */
   startActor(actor: Protocol | string): Promise<void>;
   /** Samples an actor's thread, even a busy one. Save the result as JSON. @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
   profile(actor: Protocol | string, durationMs: number): Promise<CpuProfile>;
-  /** Lets the actors finish their messages, and stops them in reverse order. */
+  /** Lets the actors finish their messages, and stops them in reverse order. @throws MESSAGES_ABANDONED */
   stop(): Promise<void>;
   /** Rejects if the supervisor gives up, once it has stopped all actors. Left unhandled, that ends the process. */
   readonly failed: Promise<never>;
 }
+
+/** `Symbol.asyncDispose`, looked up by name so that the types compile with a `lib` that lacks it. */
+type AsyncDisposeKey = SymbolConstructor extends { readonly asyncDispose: infer Key extends symbol } ? Key : never;
+
+/** `await using` calls its `stop`. The method is not in `ActorSystem`, which a program may implement itself. */
+export type DisposableSystem = ActorSystem & Record<AsyncDisposeKey, () => Promise<void>>;

@@ -5,7 +5,6 @@ import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';
 import { plainScheduler } from './scheduler.ts';
-import { Tally } from './tally.ts';
 import { OP, type WireEnvelope } from './wire.ts';
 
 const LANE: Lane = 'bulk';
@@ -16,7 +15,6 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
   const schedule = (task: () => void) => tasks.push(task);
   const clock = new VirtualClock();
   const channels = memoryChannels(schedule);
-  const memory = [new Tally().memory, new Tally().memory];
   let dropped = 0;
   const end = (index: 0 | 1, events: Partial<LinkEvents>): Link =>
     new Link({
@@ -25,14 +23,11 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       theirs: 1,
       subscriptions: index === 0 ? [] : [1],
       channel: channels[index],
-      tallies: { sent: memory[index]!, received: memory[1 - index]! },
       clock,
       scheduler: plainScheduler(schedule),
       events: {
         receive: () => undefined,
         acknowledged: () => undefined,
-        large: () => undefined,
-        drained: () => undefined,
         closed: () => undefined,
         dropped: () => {
           dropped++;
@@ -127,7 +122,7 @@ test('a pending request fails when the link closes, and its timer is cleared', a
 test('an abandoned request does not fail when the link closes', async () => {
   const { a, clock } = pair(() => undefined);
   const pending = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
-  a.abandonRequests();
+  a.takeRequests();
   a.close();
   assert.equal(await Promise.race([pending, new Promise((resolve) => setImmediate(resolve, 'pending'))]), 'pending');
   assert.equal(clock.next(), undefined);

@@ -1,4 +1,5 @@
 import type { Clock } from '../clock.ts';
+import { Queue } from '../util/queue.ts';
 import { LANES, type Lane } from './protocol.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -17,19 +18,18 @@ const TURN_MESSAGES = 64;
 const TURN_MS = 20;
 
 interface LaneState {
-  readonly queue: MailboxEntry[];
+  readonly queue: Queue<MailboxEntry>;
   busy: number;
   parallel: number;
 }
 
 function newLane(): LaneState {
-  return { queue: [], busy: 0, parallel: 1 };
+  return { queue: new Queue(), busy: 0, parallel: 1 };
 }
 
 /**
  * Schedules the messages of one actor. The highest lane goes first, messages in a lane start in order, and at most
- * `parallel[lane]` are in progress. The mailbox has no limit of its own, because the senders' windows bound its size
- * (link.ts).
+ * `parallel[lane]` are in progress. The mailbox has no limit of its own, because each sender has one.
  */
 export class Mailbox {
   readonly #lanes: Record<Lane, LaneState> = {
@@ -45,6 +45,10 @@ export class Mailbox {
   #state: 'new' | 'open' | 'closed' = 'new';
   #scheduled = false;
   #size = 0;
+  #served = 0;
+  #isTurnOver = false;
+  /** Each runs once this many messages have been served in all, or no further one can be. */
+  readonly #barriers = new Queue<{ readonly served: number; readonly task: () => void }>();
 
   constructor(clock: Clock, scheduler: Scheduler) {
     this.#clock = clock;
@@ -61,14 +65,36 @@ export class Mailbox {
   /** Stops delivery permanently and discards queued messages. */
   close(): void {
     this.#state = 'closed';
-    for (const lane of LANES) this.#lanes[lane].queue.length = 0;
+    for (const lane of LANES) this.#lanes[lane].queue.takeAll();
     this.#size = 0;
+    this.#passBarriers(Infinity);
   }
 
   put(letter: MailboxEntry): void {
     this.#lanes[letter.lane].queue.push(letter);
     this.#size++;
     this.#wake();
+  }
+
+  /** Runs a task once the messages that wait now have begun, as far as their lanes are free. */
+  afterRunnable(task: () => void): void {
+    this.#barriers.push({ served: this.#served + this.#size, task });
+    if (this.isOpen) this.#wake();
+    else this.#passBarriers(Infinity);
+  }
+
+  /** Lets the promises that have just been resolved run before the next message. */
+  endTurn(): void {
+    this.#isTurnOver = true;
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  /** True while a handler waits. */
+  get isBusy(): boolean {
+    return this.#byPriority.some(({ busy }) => busy > 0);
   }
 
   /** Messages waiting in all lanes. */
@@ -78,7 +104,7 @@ export class Mailbox {
 
   /** Messages waiting in a lane. */
   depth(lane: Lane): number {
-    return this.#lanes[lane].queue.length;
+    return this.#lanes[lane].queue.size;
   }
 
   #wake(mustYield = false): void {
@@ -88,27 +114,36 @@ export class Mailbox {
   }
 
   #turn(): void {
-    this.#scheduled = false;
+    this.#scheduled = this.#isTurnOver = false;
     let nowMs = this.#clock.monotonicMs();
     const endMs = nowMs + TURN_MS;
-    for (let served = 0; served < TURN_MESSAGES; served++) {
+    for (let left = TURN_MESSAGES; left > 0 && !this.#isTurnOver; left--) {
       const letter = this.#next();
-      if (!letter) return;
-      this.#size--;
-      this.#serve(letter, nowMs);
-      if (this.size === 0) return;
+      if (letter) this.#serve(letter, nowMs);
+      const isIdle = !letter || this.#size === 0;
+      if (this.#barriers.size > 0) this.#passBarriers(isIdle ? Infinity : this.#served);
+      if (isIdle) return;
       nowMs = this.#clock.monotonicMs();
       if (nowMs >= endMs) break;
     }
     this.#wake(true);
   }
 
+  #passBarriers(served: number): void {
+    while (this.#barriers.first && this.#barriers.first.served <= served) {
+      this.#barriers.shift()!.task();
+      this.endTurn();
+    }
+  }
+
   #next(): MailboxEntry | undefined {
     if (this.#state !== 'open') return undefined;
-    return this.#byPriority.find(({ queue, busy, parallel }) => queue.length > 0 && busy < parallel)?.queue.shift();
+    return this.#byPriority.find(({ queue, busy, parallel }) => queue.size > 0 && busy < parallel)?.queue.shift();
   }
 
   #serve(letter: MailboxEntry, nowMs: number): void {
+    this.#size--;
+    this.#served++;
     const pending = letter.run(nowMs);
     if (!pending) return;
     this.#lanes[letter.lane].busy++;

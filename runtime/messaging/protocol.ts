@@ -22,7 +22,7 @@ export interface RequestSpec<Q, A> {
 }
 
 type AnyMessage = MessageSpec<object>;
-type AnyRequestSpec = RequestSpec<object, object>;
+type AnyRequestSpec = RequestSpec<object, unknown>;
 
 export interface Protocol {
   readonly name: string;
@@ -37,10 +37,10 @@ export function message<T extends object>(lane: Lane = 'normal'): MessageSpec<T>
 }
 
 /** Declares a request and its reply. */
-export function request<Q extends object, A extends object>(
+export function request<Q extends object, A = object>(
   lane: Lane = 'normal',
   timeoutMs = 5_000,
-): RequestSpec<Q, A> {
+): RequestSpec<Q, NoInfer<A>> {
   return { lane, timeoutMs };
 }
 
@@ -54,5 +54,5 @@ export function defineProtocol<
 }
 
 export type MessageOf<S> = S extends MessageSpec<infer T> ? T : never;
-export type RequestOf<S> = S extends RequestSpec<infer Q, object> ? Q : never;
+export type RequestOf<S> = S extends RequestSpec<infer Q, unknown> ? Q : never;
 export type ReplyOf<S> = S extends RequestSpec<object, infer A> ? A : never;

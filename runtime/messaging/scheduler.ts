@@ -1,10 +1,14 @@
 import { performance } from 'node:perf_hooks';
 import { afterIo } from '../clock.ts';
+import { showNewWrites } from '../logging/console.ts';
+import { timers } from '../timers.ts';
 
 /** Enough to handle a few frames and send their replies. */
 const PROMPT_TASKS = 8;
 
 type Task = () => void;
+
+const { nextTick } = timers;
 
 /** Runs the turns of an actor's mailbox, and sends its frames. */
 export interface Scheduler {
@@ -52,7 +56,7 @@ export class ThreadScheduler implements Scheduler {
       task();
     } catch (error) {
       // As in any other task, it is not the caller's error.
-      process.nextTick(() => {
+      nextTick(() => {
         throw error;
       });
     }
@@ -74,6 +78,8 @@ export class ThreadScheduler implements Scheduler {
     this.#hasResumed = false;
     try {
       deliver(source);
+      // What a sender printed before these frames must precede what they cause.
+      showNewWrites();
       while (held.length > 0 && !this.#hasResumed) held.shift()!();
     } finally {
       this.#isReceiving = false;
@@ -99,7 +105,7 @@ export class ThreadScheduler implements Scheduler {
     };
     this.#pending++;
     // A tick that is queued by a microtask runs after all other microtasks.
-    if (isPrompt) void Promise.resolve(run).then(process.nextTick);
+    if (isPrompt) void Promise.resolve(run).then(nextTick);
     else afterIo(run);
   }
 }

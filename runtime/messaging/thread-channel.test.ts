@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { QUEUE_BYTES } from './frame-queue.ts';
 import { createChannelEnds, ThreadChannels } from './thread-channel.ts';
 import type { Packet } from './wire.ts';
@@ -23,8 +23,8 @@ function packetOf([length, buffers]: Sizes, number: number): Packet {
   return { bytes: filled(length), isBorrowed: true, moved: buffers.map((size) => filled(size).buffer) };
 }
 
-function contentOf({ bytes, moved }: Packet): string {
-  return [bytes, ...moved.map((buffer) => new Uint8Array(buffer))]
+function contentOf({ bytes, range, moved }: Packet): string {
+  return [bytes.subarray(range?.start, range?.end), ...moved.map((buffer) => new Uint8Array(buffer))]
     .map((one) => Buffer.from(one).toString('hex'))
     .join();
 }
@@ -82,7 +82,7 @@ test('a writer that is killed at any step leaves whole frames in order, and all 
   });
   const steps = fc.array(fc.tuple(sizes, fc.boolean()), { minLength: 1, maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(steps, async (frames) => {
+    fc.property(steps, async (frames) => {
       for (let killAt = 1, isKilled = true; isKilled; killAt++) {
         const { writer, reader, received, closed } = connect();
         let [posted, left] = [0, killAt];
@@ -121,7 +121,7 @@ test('every frame arrives in order and wakes the reader, wherever the steps of b
   });
   const frames = fc.array(sizes, { minLength: 4, maxLength: 20 });
   await fc.assert(
-    fc.asyncProperty(frames, bursts, fc.boolean(), async (all, counts, isReaderInterrupted) => {
+    fc.property(frames, bursts, fc.boolean(), async (all, counts, isReaderInterrupted) => {
       const { writer, reader, received, until } = connect();
       let [posted, step, isPosting] = [0, 0, false];
       const post = (): void => {
@@ -151,7 +151,7 @@ test('every frame arrives in order and wakes the reader, wherever the steps of b
 });
 
 test('either end can close with any frames on their way, and the reader can still be drained', async () => {
-  const property = fc.asyncProperty(fc.array(sizes, { maxLength: 4 }), fc.boolean(), async (frames, isOwn) => {
+  const property = fc.property(fc.array(sizes, { maxLength: 4 }), fc.boolean(), async (frames, isOwn) => {
     const { writer, reader, received, closed } = connect();
     const sent = frames.map((one, number) => contentOf(packetOf(one, number)));
     for (const [number, one] of frames.entries()) writer.post(packetOf(one, number));

@@ -52,7 +52,8 @@ class ThreadChannel implements Channel, Pollable {
   readonly #writer: QueueWriter;
   readonly #reader: QueueReader;
   readonly #thread: ThreadChannels;
-  readonly #onQueued = (bytes: Uint8Array): void => this.#onPacket({ bytes, isBorrowed: true, moved: NOTHING_MOVED });
+  readonly #onQueued = (bytes: Uint8Array, start: number, end: number): void =>
+    this.#onPacket({ bytes, range: { start, end }, isBorrowed: true, moved: NOTHING_MOVED });
   #onPacket: (packet: Packet) => void = () => undefined;
   #isClosed = false;
 
@@ -91,7 +92,7 @@ class ThreadChannel implements Channel, Pollable {
 
   drain(): void {
     this.#reader.read(this.#onQueued);
-    // Reading a port during its `close` event, or in the microtasks after it, is a segmentation fault in Node.js 20 to 26.
+    // Reading a port during its `close` event, or in the microtasks after it, is a segmentation fault in Node.js 26.
     if (this.#isClosed) return;
     for (let left = this.#reader.bypassing; left > 0;) {
       const next = receiveMessageOnPort(this.#port);
@@ -107,7 +108,8 @@ class ThreadChannel implements Channel, Pollable {
 
   #bypass({ bytes, isBorrowed, moved }: Packet): void {
     const own = isBorrowed ? new Uint8Array(bytes) : bytes;
-    const transferred = own.length > MAX_COPIED_BYTES ? [own.buffer as ArrayBuffer, ...moved] : moved;
+    const transferred =
+      own.length > MAX_COPIED_BYTES ? [own.buffer as ArrayBuffer, ...moved] : (moved as ArrayBuffer[]);
     this.#port.postMessage([own, ...moved] satisfies Message, transferred);
     this.#writer.bypassed();
   }
@@ -115,9 +117,9 @@ class ThreadChannel implements Channel, Pollable {
   #onMessage(message: Message): void {
     this.#reader.read(this.#onQueued);
     if (message === WAKE_UP) return;
-    // Once the frame counts as taken, the peer may use the queue again.
     this.#reader.taken();
     const [bytes, ...moved] = message;
     this.#onPacket({ bytes, isBorrowed: false, moved });
+    if (this.#reader.hasFrame) this.#reader.read(this.#onQueued);
   }
 }

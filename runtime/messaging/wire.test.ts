@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { pack, unpack } from 'msgpackr/pack';
+import * as fc from '../testing/fast-check.ts';
 import { estimateSize, type Frame, FrameCodec, MovedBody, OP, type Packet } from './wire.ts';
 
 const codecs = () => [new FrameCodec(), new FrameCodec()] as const;
@@ -37,7 +37,7 @@ const anyShapes = fc
   .oneof(fc.tuple(fc.nat(3), fc.nat(3)), fc.tuple(fc.nat(200), fc.nat(150)))
   .map(([first, count]) => shapes(first, count));
 
-test('any message survives a hop, with any keys and nesting', () => {
+test('any message survives a hop, with any keys and nesting', async () => {
   const [sender, receiver] = codecs();
   const value = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -58,7 +58,7 @@ test('any message survives a hop, with any keys and nesting', () => {
       fc.record({ text: fc.string(), amount: fc.bigInt() }, { noNullPrototype: true }),
     ),
   })).value;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { maxLength: 6 }), (bodies) => {
       assert.deepEqual(receiver.decode(posted(sender.encode(frame(bodies)))), frame(bodies));
     }),
@@ -66,9 +66,9 @@ test('any message survives a hop, with any keys and nesting', () => {
   );
 });
 
-test('both ends keep the same shapes, however many there are and whichever frames fail to encode', () => {
+test('both ends keep the same shapes, however many there are and whichever frames fail to encode', async () => {
   const step = fc.record({ end: fc.nat(3), body: anyShapes, action: fc.constantFrom('send', 'fail', 'deliver') });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
       // Two links, because the codecs of a thread share msgpackr's buffers.
       const ends = [...codecs(), ...codecs()].map((codec) => ({ codec, inbox: [] as [Packet, Frame][] }));
@@ -96,7 +96,7 @@ test('a long-lived link carries thousands of shapes, each repeatedly', () => {
   }
 });
 
-test('no frame is delivered after one that is lost, repeated, overtaken, cut short or from a restarted end', () => {
+test('no frame is delivered after one that is lost, repeated, overtaken, cut short or from a restarted end', async () => {
   const faults: ((frames: Packet[], at: number) => Packet[])[] = [
     (frames, at) => frames.toSpliced(at, 1),
     (frames, at) => frames.toSpliced(at, 0, frames[at - 1]!),
@@ -105,7 +105,7 @@ test('no frame is delivered after one that is lost, repeated, overtaken, cut sho
     (frames, at) => frames.toSpliced(at, 0, posted(new FrameCodec().encode(frame([{ other: 1 }])))),
   ];
   const bodies = fc.array(anyShapes, { minLength: 6, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, fc.constantFrom(...faults), fc.integer({ min: 1, max: 4 }), (sent, fault, at) => {
       const [sender, receiver] = codecs();
       const frames = sent.map((body) => posted(sender.encode(frame([body]))));
@@ -135,10 +135,10 @@ test('a decoded frame keeps no view of borrowed bytes', () => {
   assert.deepEqual(received, sent);
 });
 
-test('each buffer of a moved body arrives as a whole ArrayBuffer of its own', () => {
+test('each buffer of a moved body arrives as a whole ArrayBuffer of its own', async () => {
   const [sender, receiver] = codecs();
   const lengths = fc.array(fc.array(fc.nat(9_000), { maxLength: 3 }), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, (bodies) => {
       const make = () =>
         frame(
@@ -167,10 +167,10 @@ test('a large frame is packed straight into its own buffer', () => {
   assert.ok(bytes.byteLength < bytes.buffer.byteLength, 'a copy would have no spare room');
 });
 
-test('frames of any size can be transferred, carry nothing else, and leave the results of other encoders intact', () => {
+test('frames of any size can be transferred, carry nothing else, and leave the results of other encoders intact', async () => {
   const [sender, receiver] = codecs();
   const message = fc.tuple(fc.nat(60_000), fc.nat(6_000), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(message, ([length, letters, failsFirst]) => {
       const body = { nested: { bytes: new Uint8Array(length).fill(7) }, text: 'x'.repeat(letters) };
       const foreign = pack({ length });

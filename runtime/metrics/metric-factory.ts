@@ -1,9 +1,14 @@
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import * as plain from './plain-metrics.ts';
+import { Gauge, type Registry } from 'prom-client';
+import { Counter, Histogram } from './plain-metrics.ts';
 
 /** Declares a module's metrics. Each name gets the prefix, and a counter's name also gets `_total`. */
 export function metricFactory(registry: Registry, prefix: string) {
-  const options = optionsOf(registry, prefix);
+  const options = <L extends string>(name: string, help: string, labelNames: readonly L[]) => ({
+    name: `${prefix}_${name}`,
+    help,
+    labelNames,
+    registers: [registry],
+  });
   return {
     counter: <L extends string = never>(name: string, help: string, ...labels: L[]) =>
       new Counter<L>(options(`${name}_total`, help, labels)),
@@ -33,25 +38,4 @@ export function metricFactory(registry: Registry, prefix: string) {
       return gauge;
     },
   };
-}
-
-/** The same, with the cheap counters and histograms of plain-metrics.ts. */
-export function plainMetricFactory(registry: Registry, prefix: string) {
-  const options = optionsOf(registry, prefix);
-  return {
-    ...metricFactory(registry, prefix),
-    counter: <L extends string = never>(name: string, help: string, ...labels: L[]) =>
-      new plain.Counter<L>(options(`${name}_total`, help, labels)),
-    histogram: <L extends string = never>(name: string, help: string, buckets: number[], ...labels: L[]) =>
-      new plain.Histogram<L>({ ...options(name, help, labels), buckets }),
-  };
-}
-
-function optionsOf(registry: Registry, prefix: string) {
-  return <L extends string>(name: string, help: string, labelNames: readonly L[]) => ({
-    name: `${prefix}_${name}`,
-    help,
-    labelNames,
-    registers: [registry],
-  });
 }

@@ -1,7 +1,7 @@
 import { readThreadStats } from '../actor/vitals/flight-recorder.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
-import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
+import { type Incarnation, isCurrent } from './incarnation.ts';
 import { WATCH_MS } from './limits/own-time.ts';
 
 /** The checks, a second apart, at which both sides must have been responsive before a connection counts as failed. */
@@ -18,23 +18,25 @@ export function watchBinding(
   clock: Clock,
   sides: readonly Incarnation[],
   isPending: (side: Incarnation) => boolean,
-  fail: (failure: StartFailure) => void,
+  fail: (culprit: Incarnation, reason: CodedError) => void,
 ): () => void {
   let beats = sides.map(beatsOf);
   let checks = 0;
-  const findFailure = (): StartFailure | null => {
+  const findFailure = (): [Incarnation, CodedError] | null => {
     for (const side of sides) {
       const verdict = checkStarting(side, clock.monotonicMs());
-      if (verdict) return new StartFailure(side, failureOf(verdict));
+      if (verdict) return [side, verdict];
     }
-    if (sides.some((side, index) => !isDetached(side) && beatsOf(side) === beats[index])) return null;
+    if (sides.some((side, index) => isCurrent(side) && beatsOf(side) === beats[index])) return null;
     beats = sides.map(beatsOf);
     if (++checks < RESPONSIVE_CHECKS) return null;
-    return timedOut(sides.find(isDetached) ?? sides.findLast(isPending) ?? sides[0]!);
+    const culprit = sides.find((side) => !isCurrent(side)) ?? sides.findLast(isPending) ?? sides[0]!;
+    const peer = culprit.child.spec.name;
+    return [culprit, new CodedError('BIND_TIMEOUT', `${peer} did not acknowledge a new connection`, { peer })];
   };
   const check = (): void => {
     const failure = findFailure();
-    if (failure) fail(failure);
+    if (failure) fail(...failure);
     else cancel = clock.after(WATCH_MS, check);
   };
   let cancel = clock.after(WATCH_MS, check);
@@ -43,21 +45,11 @@ export function watchBinding(
 
 /** Between `start` and `ready`, neither the monitor nor a timeout covers an actor. */
 function checkStarting(side: Incarnation, nowMs: number): CodedError | null {
-  const { child, thread } = side;
-  if (isDetached(side) || child.phase !== 'starting' || thread.isInline) return null;
-  return child.watchdog.check(readThreadStats(thread.box), nowMs, thread);
+  const { child, thread, watchdog } = side;
+  if (!isCurrent(side) || child.phase.is !== 'starting' || thread.isInline) return null;
+  return watchdog.check(readThreadStats(thread.box), nowMs, thread);
 }
 
 function beatsOf({ thread }: Incarnation): number {
   return readThreadStats(thread.box).beats;
-}
-
-function isDetached({ child, thread }: Incarnation): boolean {
-  return child.thread !== thread;
-}
-
-function timedOut(side: Incarnation): StartFailure {
-  const peer = side.child.spec.name;
-  const reason = new CodedError('BIND_TIMEOUT', `${peer} did not acknowledge a new connection`, { peer });
-  return new StartFailure(side, failureOf(reason));
 }

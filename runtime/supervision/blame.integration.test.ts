@@ -10,7 +10,7 @@ import { supervise } from '../index.ts';
 import { blocker } from '../testing/actors/blocker.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 
-const module = new URL('../testing/actors/blocker.js', import.meta.url).href;
+const module = new URL('../testing/actors/blocker.ts', import.meta.url).href;
 const SMALL = { stallMs: 600_000, maxHeapMb: 128, maxExternalMb: 128 };
 
 async function start(t: TestContext, limits: Partial<typeof SMALL>) {
@@ -38,7 +38,7 @@ async function start(t: TestContext, limits: Partial<typeof SMALL>) {
 /** Runs statements in a process of their own, with `peer` and `system`. Its actor may block for 1000 ms. */
 async function runProgram(command: readonly string[], statements: string): Promise<string> {
   const file = join(temporaryDirectory(), 'main.mjs');
-  const source = `import { supervise } from '${new URL('../index.js', import.meta.url)}';
+  const source = `import { supervise } from '${new URL('../index.ts', import.meta.url)}';
     import { blocker } from '${module}';
     const system = await supervise([{ protocol: blocker, module: '${module}', config: {}, stallMs: 1_000 }]);
     const peer = system.peer(blocker);

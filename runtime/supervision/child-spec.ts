@@ -44,12 +44,14 @@ export interface ChildSpec {
    */
   readonly isGuest?: boolean;
   /**
-   * The actor that adds and removes this one, as a pool does with its instances. The two are connected, and whoever
-   * listens to the parent gets this one's events.
+   * Makes it the owner of a pool, whose instances are named `name#1` and so on. It is connected to each, and whoever
+   * listens to it gets their events.
    */
-  readonly parent?: string;
-  /** Describes an actor that was added at run time to the peers that started before it. See `Links.onPeer`. */
-  readonly card?: unknown;
+  readonly pool?: { readonly size: number; readonly instance: Omit<ChildSpec, 'name'> };
+  /** True if `SupervisorHooks.drain` runs before a graceful stop. A node's actors recover from their journals instead. */
+  readonly drains?: boolean;
+  /** True if it only stays down, with its pool, where its group would escalate. */
+  readonly failsAlone?: boolean;
   /** Actors of the same group that hold state derived from this one, and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */

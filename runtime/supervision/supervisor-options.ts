@@ -4,7 +4,7 @@ import type { LogOptions } from '../logging/logging.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import type { GroupSpec } from './child-spec.ts';
-import type { Deliveries } from './deliveries.ts';
+import type { SupervisorHooks } from './hooks.ts';
 import type { MainPart } from './main-actor.ts';
 import type { MainMeters } from './meters.ts';
 import type { Death, Threads } from './threads/thread.ts';
@@ -26,8 +26,7 @@ export interface SupervisorOptions {
   readonly main?: MainPart;
   /** Without this, the main thread has no metrics. */
   readonly meters?: MainMeters;
-  /** With this, an actor finishes its accepted messages before it stops, and losses are reported. */
-  readonly deliveries?: Deliveries;
+  readonly hooks?: SupervisorHooks;
   /** Called for each death that was not part of a graceful stop. */
   readonly onDeath?: (name: string, death: Death, willRestart: boolean) => void;
   /** Tracing is disabled if this is absent. */

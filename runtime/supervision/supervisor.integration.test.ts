@@ -1,5 +1,3 @@
-// @every-node: they differ in how they terminate and measure a thread
-
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +25,7 @@ import type { SupervisorOptions } from './supervisor-options.ts';
 import { type Threads, WorkerThread } from './threads/thread.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
-  const module = new URL(`../testing/actors/${name}.js`, import.meta.url).href;
+  const module = new URL(`../testing/actors/${name}.ts`, import.meta.url).href;
   return virtualChild(name, { module, limits: { maxHeapMb: 64, maxExternalMb: 256, stallMs: 60_000 }, ...options });
 }
 

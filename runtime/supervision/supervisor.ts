@@ -1,90 +1,42 @@
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
-import { remove } from '../util/remove.ts';
-import { type Child, detach, markDead, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from './child-spec.ts';
-import { ConnectionManager } from './connections.ts';
-import { type Decision, decide } from './decision.ts';
-import { createGroup, type Group } from './group.ts';
-import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
-import { Launcher } from './launcher.ts';
+import { type Child, childrenOf } from './core/state.ts';
+import { Driver } from './driver.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
-import { mainProtocol } from './main-protocol.ts';
-import { NO_SUPERVISOR_METRICS, type SupervisorMetrics } from './meters.ts';
-import { monitorThreads } from './monitor.ts';
-import { DeathRecords } from './records/death-records.ts';
-import { restartSet } from './restart-set.ts';
 import type { SupervisorOptions } from './supervisor-options.ts';
 import type { CpuProfile } from './threads/cpu-profile.ts';
-import { type ActorThread, type Death, type Threads, workerThreads } from './threads/thread.ts';
+import type { ActorThread } from './threads/thread.ts';
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
-
-/** A requested restart may take this many start timeouts: one to start and one to become ready. */
-const RESTART_STARTS = 2;
-const RESTART_POLL_MS = 10;
 
 /** The timeout of a control command. A healthy thread responds immediately. */
 const COMMAND_TIMEOUT_MS = 5_000;
 
 /**
- * Starts the actors of a node on their threads, connects and monitors them, and restarts those that die together with
- * their declared dependents. Each group applies its changes one at a time, in the order in which their causes were
- * observed, and never waits for another group.
+ * Starts actors on their threads, connects and monitors them, and restarts those that die together with their declared
+ * dependents. These are its commands. core/step.ts decides what follows from them, and driver.ts carries that out.
  */
 export class Supervisor {
   /** Resolves with the reason if the supervisor gives up. Otherwise it stays pending. */
   readonly failed: Promise<CodedError>;
   readonly #options: SupervisorOptions;
-  readonly #threads: Threads;
-  readonly #groups: Group[];
-  readonly #children: Child[];
-  readonly #launcher: Launcher;
   readonly #main: MainActor;
-  readonly #connections: ConnectionManager;
-  readonly #metrics: SupervisorMetrics;
-  readonly #records: DeathRecords;
-  #giveUp!: (reason: CodedError) => void;
-  #stopping = false;
-  #cancelWatch: () => void = () => undefined;
+  readonly #driver: Driver;
 
   constructor(options: SupervisorOptions) {
-    const { clock, random, log, groups, meters, main = NO_MAIN_PART, threads = workerThreads } = options;
+    const { clock, random, log, meters, main = NO_MAIN_PART } = options;
     this.#options = options;
-    this.#threads = threads;
-    this.#groups = groups.map((spec) => createGroup(spec, random));
-    this.#children = this.#groups.flatMap(({ children }) => children);
-    const names = [mainProtocol.name, ...this.#children.map(({ spec }) => spec.name)];
-    this.failed = new Promise((resolve) => {
-      this.#giveUp = resolve;
-    });
     this.#main = new MainActor(main, {
       clock,
       random,
       log,
       meterThread: meters?.meterThread,
       status: () => this.status(),
-      fail: (error) => this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
+      fail: (error) => this.#driver.fail(error),
     });
-    this.#metrics = meters?.supervisorMetrics(this.#main.host.registry) ?? NO_SUPERVISOR_METRICS;
-    this.#records = new DeathRecords(options, names, this.#metrics);
-    this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children, {
-      clock,
-      log,
-      metrics: this.#metrics,
-      deliveries: options.deliveries,
-      isStopping: () => this.#stopping,
-      onUnresponsive: (culprit, death) => this.#change(culprit.child, () => this.#end(culprit, death)),
-    });
-    this.#launcher = new Launcher(options, {
-      threads,
-      names,
-      children: this.#children,
-      records: this.#records,
-      connections: this.#connections,
-      onDeath: (child, thread, death) => this.#onDeath(child, thread, death),
-      fail: (reason) => this.#fail(reason),
-    });
+    this.#driver = new Driver(options, this.#main);
+    this.failed = this.#driver.failure.promise;
   }
 
   /** Starts all actors. On failure, stops those that have started. @throws the first actor's error, THREAD_STUCK */
@@ -92,16 +44,11 @@ export class Supervisor {
     await this.#main.host.start();
     await this.#main.host.ready();
     try {
-      await this.#inAllGroups(() => {
-        if (this.#stopping) throw stopped();
-        this.#cancelWatch = monitorThreads(this.#children, this.#threads, this.#options, this.#main.delay);
-        return this.#bringUp(this.#groups, this.#active(), (incarnations) => this.#allReady(incarnations));
-      });
-    } catch (error) {
+      await this.#driver.command({ type: 'start' });
+    } catch (reason) {
       await this.stop();
-      const reason = error instanceof StartFailure ? error.death.reason : error;
-      const { stuck } = this.#launcher;
-      if (stuck === undefined) throw reason;
+      const { stuck } = this.#driver.launcher;
+      if (stuck === undefined || stuck.message === toErrorRecord(reason).message) throw reason;
       const { code, message } = toErrorRecord(reason);
       throw new CodedError(stuck.code, `${code}: ${message}; and ${stuck.message}`, stuck.data);
     }
@@ -109,51 +56,41 @@ export class Supervisor {
 
   /** Stops all actors in reverse order, each within its shutdown time. Aborts a start that is in progress. */
   async stop(): Promise<void> {
-    this.#cease(stopped());
-    const guests = this.#children.filter(({ spec }) => spec.isGuest);
-    await Promise.all(guests.map((guest) => this.#groupOf(guest).changes.run(() => this.#takeDown([guest]))));
-    await this.#inAllGroups(() => this.#takeDown(this.#children.filter(hasNoParent)));
-    await this.#options.deliveries?.drain(this.#main.connectionEnd);
+    const { hooks } = this.#options;
+    await this.#driver.command({ type: 'stop' });
+    await hooks?.drain(this.#main.connectionEnd, { restarting: [], isUrgent: false });
     await this.#main.host.stop();
-    this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
+    hooks?.exited(this.#main.connectionEnd, null);
   }
 
   /**
    * Starts another actor, in a group of its own, so that no other restart waits for it. Resolves when it is ready.
    * @throws SUPERVISOR_STOPPED, or the actor's error. Nothing of it is kept then.
    */
-  async add(spec: ChildSpec, policy: Pick<GroupSpec, 'intensity' | 'exceeded'>): Promise<void> {
-    const group = createGroup({ ...policy, name: spec.name, children: [spec] }, this.#options.random);
-    this.#groups.push(group);
-    this.#children.push(...group.children);
-    try {
-      await group.changes.run(() => this.#bringUp([group], group.children, (all) => this.#allReady(all)));
-    } catch (error) {
-      this.#forget(group.children[0]!);
-      throw error instanceof StartFailure ? error.death.reason : error;
-    }
+  add(spec: ChildSpec, policy: Pick<GroupSpec, 'intensity' | 'exceeded'>): Promise<void> {
+    return this.#driver.command({ type: 'add', group: { ...policy, name: spec.name, children: [spec] } });
   }
 
-  /** Gracefully stops an actor that was added, even while it starts, and forgets it. Ignores an unknown name. */
+  /** Gracefully stops an actor that was added, even while it starts, and forgets it. @throws ACTOR_UNKNOWN */
   async remove(name: string): Promise<void> {
-    const child = this.#children.find(({ spec }) => spec.name === name);
-    if (child === undefined) return;
-    const group = this.#groupOf(child);
-    child.isActive = false;
-    if (child.phase === 'starting') group.interrupt?.(stopped());
-    await group.changes.run(() => this.#takeDown([child]));
-    if (this.#launcher.stuck === undefined) await child.ended;
-    this.#forget(child);
+    await this.#driver.command({ type: 'remove', child: this.#child(name) });
+  }
+
+  /** A pool that is down gets the size at its next start. @throws the error of a new instance, and then keeps its size */
+  async resize(name: string, size: number): Promise<void> {
+    await this.#driver.command({ type: 'resize', pool: this.#child(name).pool!, size });
   }
 
   /** The actors whose threads have not exited. `stop` waits for the last of them. */
   get living(): string[] {
-    return this.#children.filter((child) => this.#launcher.isAlive(child)).map(({ spec }) => spec.name);
+    const { state, launcher } = this.#driver;
+    return childrenOf(state).flatMap((child) => (launcher.isAlive(child) ? child.spec.name : []));
   }
 
   /** After `stop`, a thread in a system call may still keep the process from exiting. @throws THREAD_STUCK */
   requireThreadsEnded(): void {
-    this.#launcher.requireThreadsEnded();
+    const { stuck } = this.#driver.launcher;
+    if (stuck) throw stuck;
   }
 
   /**
@@ -163,11 +100,9 @@ export class Supervisor {
    * @throws ACTOR_UNKNOWN, ACTOR_DOWN
    */
   async kill(name: string, by: Fault = 'terminate'): Promise<void> {
-    const child = this.#child(name);
-    const { thread } = child;
-    if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
+    const thread = this.#thread(name);
     if (by === 'terminate') return thread.terminate();
-    if (by === 'start') child.failsNextStart = true;
+    if (by === 'start') this.#driver.launcher.failNextStart(this.#child(name));
     await thread.inject(by === 'start' ? 'throw' : by, COMMAND_TIMEOUT_MS);
   }
 
@@ -179,21 +114,18 @@ export class Supervisor {
    */
   async restart(name: string, config?: unknown): Promise<void> {
     const child = this.#child(name);
-    child.config = config ?? child.config;
-    const { children, changes } = this.#groupOf(child);
-    const affected = restartSet(children, child);
-    if (affected.length > 1) await this.#options.deliveries?.settle(affected.map(({ spec }) => spec.name));
-    await this.#drain(affected);
-    await changes.run(() => this.#replace(child, 'ORDERED'));
-    const { clock } = this.#options;
-    const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
-    while (affected.some(({ phase }) => phase !== 'running')) {
-      if (this.#stopping) throw stopped();
-      const lost = affected.find(({ phase }) => phase === 'ended' || phase === 'resting');
-      if (lost || clock.monotonicMs() > untilMs) throw notBack(lost ?? child);
-      await new Promise<void>((resolve) => clock.after(RESTART_POLL_MS, resolve));
-    }
-    if (this.#stopping) throw stopped();
+    if (config !== undefined) this.#driver.dispatch({ type: 'configure', child, config });
+    await this.#driver.command({ type: 'restart', child });
+  }
+
+  /** Like `restart`, but an actor that has not ended is only awaited. */
+  async startActor(name: string): Promise<void> {
+    await this.#driver.command({ type: 'revive', child: this.#child(name) });
+  }
+
+  /** Gracefully stops an actor, until it is started again. @throws ACTOR_UNKNOWN */
+  async stopActor(name: string): Promise<void> {
+    await this.#driver.command({ type: 'retire', child: this.#child(name) });
   }
 
   /**
@@ -202,10 +134,9 @@ export class Supervisor {
    */
   async reconfigure(name: string, config: unknown): Promise<void> {
     const child = this.#child(name);
-    await this.#groupOf(child).changes.run(async () => {
-      await child.thread?.reconfigure(config, child.spec.startTimeoutMs);
-      child.config = config;
-    });
+    await this.#driver.command({ type: 'settle', child });
+    await this.#driver.launcher.current(child)?.thread.reconfigure(config, child.spec.startTimeoutMs);
+    this.#driver.dispatch({ type: 'configure', child, config });
   }
 
   /**
@@ -213,44 +144,30 @@ export class Supervisor {
    * @throws ACTOR_UNKNOWN
    */
   setActive(name: string, isActive: boolean): void {
-    const child = this.#child(name, [...this.#children]);
-    this.#change(child, async () => {
-      if (this.#stopping || child.isActive === isActive) return;
-      child.isActive = isActive;
-      if (isActive) return this.#revive(this.#groupOf(child), [child]);
-      await this.#retire(child);
-    });
-  }
-
-  /** Gracefully stops an actor, until `restart` starts it again. @throws ACTOR_UNKNOWN */
-  async stopActor(name: string): Promise<void> {
-    const child = this.#child(name);
-    await this.#drain([child]);
-    await this.#groupOf(child).changes.run(() => this.#retire(child));
+    this.#driver.dispatch({ type: 'activate', child: this.#child(name, childrenOf(this.#driver.state)), isActive });
   }
 
   /** Sets the log level of all threads and makes them reopen the log file. */
   async renewLog(level: LogLevel): Promise<void> {
     // An actor that restarts in the meantime gets the new level too.
-    this.#launcher.setLogLevel(level);
-    await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, COMMAND_TIMEOUT_MS)));
+    this.#driver.launcher.setLogLevel(level);
+    await Promise.allSettled(this.#driver.current().map(({ thread }) => thread.renewLog(level, COMMAND_TIMEOUT_MS)));
   }
 
   /** Records a CPU profile of an actor's thread. @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
   async profile(name: string, durationMs: number): Promise<CpuProfile> {
-    const { thread } = this.#child(name);
-    if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
+    const thread = this.#thread(name);
     if (thread.profile) return thread.profile(durationMs);
     throw new CodedError('PROFILE_FAILED', `cannot profile ${name}: it has no thread of its own`, { name });
   }
 
   status(): ActorStatus[] {
-    const nowMs = this.#options.clock.monotonicMs();
-    return this.#active().map((child) => statusOf(child, nowMs));
+    const { launcher, reporter } = this.#driver;
+    return this.#active().map((child) => reporter.statusOf(child, launcher.current(child)));
   }
 
   #active(): Child[] {
-    return this.#children.filter(({ isActive }) => isActive);
+    return childrenOf(this.#driver.state).filter(({ isActive }) => isActive);
   }
 
   #child(name: string, among = this.#active()): Child {
@@ -260,323 +177,9 @@ export class Supervisor {
     throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: the node has ${names}`, { name });
   }
 
-  #groupOf({ group }: Child): Group {
-    return this.#groups.find(({ spec }) => spec === group)!;
+  #thread(name: string): ActorThread {
+    const thread = this.#driver.launcher.current(this.#child(name))?.thread;
+    if (thread) return thread;
+    throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
   }
-
-  #forget(child: Child): void {
-    if (!this.#children.includes(child)) return;
-    remove(this.#groups, this.#groupOf(child));
-    remove(this.#children, child);
-    child.cancelWait();
-    this.#connections.forget(child.spec.name);
-    this.#options.deliveries?.forget(child.spec.name);
-  }
-
-  /** Runs the work as a change of every group. A parent may add and remove its own actors meanwhile. */
-  #inAllGroups(work: () => Promise<void>): Promise<void> {
-    return this.#groups
-      .filter(({ children }) => children.every(hasNoParent))
-      .reduceRight(
-        (inner, { changes }) =>
-          () =>
-            changes.run(inner),
-        work,
-      )();
-  }
-
-  /** Stops starting and restarting actors. */
-  #cease(reason: CodedError): void {
-    this.#stopping = true;
-    this.#cancelWatch();
-    for (const child of this.#children) child.cancelWait();
-    for (const group of this.#groups) {
-      group.cancelWake?.();
-      group.interrupt?.(reason);
-    }
-  }
-
-  #fail(reason: CodedError): void {
-    this.#cease(reason);
-    this.#giveUp(reason);
-  }
-
-  /**
-   * Queues a change in the child's group that no caller awaits. An unexpected error is fatal, so that actors never stay
-   * down unnoticed.
-   */
-  #change(child: Child, work: () => Promise<void>): void {
-    if (!this.#children.includes(child)) return;
-    this.#groupOf(child)
-      .changes.run(work)
-      .catch((error: unknown) => {
-        if (!this.#stopping) this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
-      });
-  }
-
-  /**
-   * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
-   * @throws StartFailure with the actor that caused the failure
-   */
-  async #bringUp(
-    groups: readonly Group[],
-    children: readonly Child[],
-    last: (incarnations: Incarnation[]) => Promise<void>,
-  ): Promise<void> {
-    if (this.#stopping || children.some(({ isActive }) => !isActive)) throw stopped();
-    for (const child of children) {
-      child.cancelWait();
-      child.phase = 'starting';
-    }
-    const interrupted = new Promise<never>((_, reject) => {
-      for (const group of groups) group.interrupt = reject;
-    });
-    try {
-      await Promise.race([Promise.all(children.map(({ ended }) => ended)), interrupted]);
-      await Promise.race([this.#startAll(children).then(last), interrupted]);
-    } catch (error) {
-      await Promise.all(children.map((child) => this.#detach(child)?.terminate()));
-      throw error;
-    } finally {
-      for (const group of groups) group.interrupt = null;
-    }
-  }
-
-  /** Uses only the threads that it spawns. If an interruption terminates them, it fails and the failure is ignored. */
-  async #startAll(children: readonly Child[]): Promise<Incarnation[]> {
-    const incarnations = children.map((child): Incarnation => ({ child, thread: this.#launcher.spawn(child) }));
-    // Threads are spawned and load their modules in parallel. Only the actors' own startup is ordered.
-    await Promise.all(
-      incarnations.map((incarnation) =>
-        attributeFailure(incarnation, async () => {
-          incarnation.child.declared = await incarnation.thread.load(incarnation.child.spec.startTimeoutMs);
-        }),
-      ),
-    );
-    for (const incarnation of incarnations)
-      await attributeFailure(incarnation, () => incarnation.thread.start(incarnation.child.spec.startTimeoutMs));
-    const isInterrupted = (): boolean => incarnations.some(({ child, thread }) => child.thread !== thread);
-    if (!isInterrupted()) await this.#connections.connect(children);
-    if (isInterrupted()) throw stopped();
-    return incarnations;
-  }
-
-  /**
-   * The first start fails if an actor does not become ready, or dies before all are ready and its group cannot back
-   * off.
-   */
-  async #allReady(incarnations: readonly Incarnation[]): Promise<void> {
-    const { clock } = this.#options;
-    for (const incarnation of incarnations) {
-      const { child, thread } = incarnation;
-      await attributeFailure(incarnation, () => thread.ready(child.spec.startTimeoutMs));
-      if (child.group.exceeded.action === 'cool-down') markRunning(child, clock.monotonicMs());
-    }
-    for (const { child } of incarnations) if (child.phase === 'starting') markRunning(child, clock.monotonicMs());
-  }
-
-  /**
-   * Waits for restarted actors to become ready, in order. This runs outside the change queue: an actor may be waiting
-   * for a peer that dies, and would otherwise block the restart of that peer.
-   */
-  async #getReady(incarnations: readonly Incarnation[]): Promise<void> {
-    for (const incarnation of incarnations) {
-      const { child, thread } = incarnation;
-      if (child.thread !== thread) continue;
-      try {
-        await thread.ready(child.spec.startTimeoutMs);
-        if (child.thread === thread) this.#serves(child);
-      } catch (error) {
-        this.#change(child, () => this.#end(incarnation, failureOf(error)));
-      }
-    }
-  }
-
-  #serves(child: Child): void {
-    markRunning(child, this.#options.clock.monotonicMs());
-    const { recoveryMs, incarnation, spec } = child;
-    if (recoveryMs !== null) this.#metrics.recovery.observe({ actor: spec.name }, recoveryMs / 1_000);
-    this.#options.log.info(
-      { child: spec.name, incarnation, recovery_ms: recoveryMs },
-      incarnation > 1 ? 'actor is running again' : 'actor is running',
-    );
-    this.#main.emitChanges(this.#active());
-  }
-
-  /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
-  async #end(incarnation: Incarnation, death: Death): Promise<void> {
-    if (incarnation.child.thread !== incarnation.thread || this.#stopping) return;
-    const group = this.#groupOf(incarnation.child);
-    await new Promise<unknown>((resolve) => {
-      group.interrupt = resolve;
-      void this.#detach(incarnation.child)?.terminate().then(resolve);
-    });
-    group.interrupt = null;
-    if (!this.#stopping) this.#dead(incarnation, death);
-  }
-
-  async #takeDown(children: readonly Child[]): Promise<void> {
-    const { clock, log, deliveries } = this.#options;
-    for (const child of [...children].reverse()) {
-      await this.#drain([child]);
-      const { name, shutdownMs } = child.spec;
-      const dueMs = clock.monotonicMs() + shutdownMs;
-      await this.#detach(child)?.stop(shutdownMs);
-      // A node's actors recover from their journals.
-      if (deliveries && clock.monotonicMs() >= dueMs) log.warn({ child: name }, 'actor did not stop within shutdownMs');
-    }
-  }
-
-  /** A command does this before it queues its change, because the handlers may need a peer that has to restart. */
-  async #drain(children: readonly Child[]): Promise<void> {
-    const ends = children.map(({ spec: { name }, incarnation }) => ({ name, incarnation }));
-    for (const end of ends.reverse()) await this.#options.deliveries?.drain(end);
-  }
-
-  async #retire(child: Child): Promise<void> {
-    await this.#takeDown([child]);
-    child.phase = 'ended';
-    child.lostMs = null;
-    this.#main.emitChanges([child]);
-    this.#replaceOthers(this.#groupOf(child).children, 'ACTOR_KILLED');
-  }
-
-  /** Restarts the members that were waiting to restart with an actor which has now ended. */
-  #replaceOthers(members: readonly Child[], code: string): void {
-    const other = members.find(({ phase }) => phase === 'down');
-    if (other) this.#change(other, () => this.#replace(other, code));
-  }
-
-  #detach(child: Child): ActorThread | undefined {
-    return detach(child, this.#options.clock.monotonicMs());
-  }
-
-  #onDeath(child: Child, thread: ActorThread, death: Death): void {
-    if (this.#stopping && death.selfInflicted) this.#options.onDeath?.(child.spec.name, death, false);
-    // A thread that was stopped deliberately has already been detached from the child.
-    if (child.thread !== thread || this.#stopping) return;
-    if (child.phase === 'starting') {
-      this.#groupOf(child).interrupt?.(new StartFailure({ child, thread }, death));
-      return;
-    }
-    this.#detach(child);
-    this.#dead({ child, thread }, death);
-  }
-
-  /** Records a death and applies the restart policy: restart now, after a backoff, or not at all. */
-  #dead(incarnation: Incarnation, death: Death): void {
-    const { child } = incarnation;
-    const { log } = this.#options;
-    const decision = decide(child, death);
-    const recorded = this.#records.record(incarnation, death, decision.description);
-    markDead(child, recorded);
-    const { code, message } = death.reason;
-    const { report } = recorded;
-    const fields = { child: child.spec.name, code, reason: message, report, decision: decision.description };
-    if (death.selfInflicted) log.error(fields, 'actor died');
-    else log.warn(fields, 'actor was terminated');
-    this.#carryOut(child, decision, code);
-    this.#main.emitChanges(this.#active());
-    this.#options.onDeath?.(child.spec.name, death, !this.#stopping && child.isActive && child.phase !== 'ended');
-  }
-
-  #carryOut(child: Child, decision: Decision, code: string): void {
-    switch (decision.action) {
-      case 'replace':
-        this.#replaceAfter(child, decision.waitMs, code);
-        return;
-      case 'cool-down':
-        this.#change(child, () => this.#coolDown(this.#groupOf(child), decision.cooldownMs, code));
-        return;
-      case 'leave':
-        child.phase = 'ended';
-        return;
-      case 'give-up':
-        this.#fail(decision.reason);
-    }
-  }
-
-  #replaceAfter(child: Child, waitMs: number, code: string): void {
-    const replace = (): void => {
-      child.phase = 'down';
-      this.#change(child, () => this.#replace(child, code));
-    };
-    if (waitMs === 0) {
-      replace();
-    } else {
-      child.phase = 'waiting';
-      child.cancelWait = this.#options.clock.after(waitMs, replace);
-    }
-  }
-
-  /** Stops a group and starts it again after its backoff. */
-  async #coolDown(group: Group, cooldownMs: number, code: string): Promise<void> {
-    if (this.#stopping) return;
-    const members = group.children.filter(({ phase }) => phase !== 'ended');
-    await this.#takeDown(members);
-    if (this.#stopping) return;
-    for (const child of members) {
-      child.budget.reset();
-      child.phase = 'resting';
-    }
-    this.#main.emitChanges(this.#active());
-    this.#metrics.resting.set({ group: group.spec.name }, 1);
-    group.cancelWake?.();
-    group.cancelWake = this.#options.clock.after(cooldownMs, () => {
-      this.#awake(group);
-      const cooledDown = members.find(({ phase }) => phase === 'down');
-      if (cooledDown) this.#change(cooledDown, () => this.#replace(cooledDown, code));
-    });
-  }
-
-  /** Ends the backoff of a group, because one of its actors is being started. */
-  #awake(group: Group): void {
-    group.cancelWake?.();
-    group.cancelWake = null;
-    this.#metrics.resting.set({ group: group.spec.name }, 0);
-    for (const child of group.children) if (child.phase === 'resting') child.phase = 'down';
-  }
-
-  /** Restarts an actor, its dependents and any other actor of its group that is down. */
-  async #replace(child: Child, code: string): Promise<void> {
-    if (this.#stopping || !child.isActive || (code !== 'ORDERED' && child.phase !== 'down')) return;
-    const group = this.#groupOf(child);
-    if (group.cancelWake) this.#awake(group);
-    const affected = restartSet(group.children, child);
-    await this.#takeDown(affected);
-    this.#main.emitChanges(this.#active());
-    for (const { spec } of affected) this.#metrics.restarts.inc({ actor: spec.name, reason: code });
-    await this.#revive(group, affected);
-  }
-
-  /** Starts members of a group again. If one of them fails, that counts as its crash. */
-  async #revive(group: Group, members: readonly Child[]): Promise<void> {
-    try {
-      await this.#bringUp([group], members, async (incarnations) => {
-        for (const incarnation of incarnations) incarnation.child.phase = 'readying';
-        void this.#getReady(incarnations);
-      });
-    } catch (error) {
-      if (this.#stopping || members.some(({ isActive }) => !isActive)) return;
-      if (!(error instanceof StartFailure)) throw error;
-      // The other members are down again. They restart with the failed actor, or without it if it has ended.
-      this.#dead(error.incarnation, error.death);
-      if (error.incarnation.child.phase === 'ended') this.#replaceOthers(members, error.death.reason.code);
-    }
-  }
-}
-
-function hasNoParent({ spec }: Child): boolean {
-  return spec.parent === undefined;
-}
-
-function notBack({ spec, phase }: Child): CodedError {
-  return new CodedError('ACTOR_DOWN', `${spec.name} did not come back (state: ${phase}). See its crash report.`, {
-    name: spec.name,
-    phase,
-  });
-}
-
-function stopped(): CodedError {
-  return new CodedError('SUPERVISOR_STOPPED', 'the actors were stopped while they were starting');
 }

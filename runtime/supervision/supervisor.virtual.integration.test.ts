@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { CodedError } from '../errors.ts';
+import * as fc from '../testing/fast-check.ts';
 import { type Script, type StepOutcome, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
 import type { ChildSpec, RestartPolicy } from './child-spec.ts';
 
@@ -341,7 +341,7 @@ test('a stalled event loop is detected', async () => {
 test('an actor that computes within its stall timeout outlives the restart of a peer', async () => {
   const limits = { maxHeapMb: 4_096, maxExternalMb: 4_096, stallMs: 30_000 };
   await fc.assert(
-    fc.asyncProperty(fc.nat(28_000), fc.nat(10_000), fc.constantFrom('a', 'c'), async (busyMs, afterMs, peer) => {
+    fc.property(fc.nat(28_000), fc.nat(10_000), fc.constantFrom('a', 'c'), async (busyMs, afterMs, peer) => {
       const node = await started(new VirtualNode([virtualGroup(four({ b: { limits } }))], { b: ['a'], c: ['b'] }));
       node.thread('b')!.compute(busyMs);
       await node.advance(afterMs);
@@ -466,7 +466,7 @@ const dependents = fc.record(
 
 test('in any scenario: one instance at a time, dependents are never older, and all end up ready and connected', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(act, { maxLength: 25 }),
       fc.array(script, { maxLength: 12 }),
       dependents,

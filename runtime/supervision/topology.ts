@@ -3,7 +3,8 @@ import type { DeclaredPeers } from '../actor/control.ts';
 /** The properties of an actor that determine its connections. */
 export interface Party {
   readonly name: string;
-  readonly parent?: string | undefined;
+  /** The owner of its pool, if it is an instance. */
+  readonly owner?: string | undefined;
   readonly peers: DeclaredPeers;
 }
 
@@ -13,10 +14,10 @@ export function areLinked(a: Party, b: Party): boolean {
 }
 
 export function listensTo(listener: Party, emitter: Party): boolean {
-  return listener.peers.listens.includes(emitter.parent ?? emitter.name);
+  return listener.peers.listens.includes(emitter.owner ?? emitter.name);
 }
 
 /** True if the first actor sends to the second or listens to its events. */
 function talksTo(a: Party, b: Party): boolean {
-  return a.peers.uses.includes(b.name) || a.name === b.parent || listensTo(a, b);
+  return a.peers.uses.includes(b.name) || a.name === b.owner || listensTo(a, b);
 }

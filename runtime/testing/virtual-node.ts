@@ -42,7 +42,8 @@ export interface LifecycleEvent {
 
 /** A thread that exists in virtual time only. */
 class VirtualThread implements ActorThread {
-  readonly died: Promise<Death>;
+  readonly #death = Promise.withResolvers<Death>();
+  readonly died = this.#death.promise;
   readonly box = createRecorderMemory();
   /** The incarnation of each peer that it was last connected to. */
   readonly peers = new Map<string, number>();
@@ -51,7 +52,6 @@ class VirtualThread implements ActorThread {
   readonly #script: Script;
   readonly #writer: FlightRecorder;
   readonly #calls: ControlCalls;
-  #die!: (death: Death) => void;
   #isAlive = true;
   #hangs = false;
   #busyUntilMs = 0;
@@ -62,9 +62,6 @@ class VirtualThread implements ActorThread {
     this.#world = world;
     this.#script = script;
     this.#writer = new FlightRecorder(this.box, start.names);
-    this.died = new Promise((resolve) => {
-      this.#die = resolve;
-    });
     this.#calls = new ControlCalls(start.name, world.clock, this.died);
     this.#beat();
   }
@@ -168,7 +165,7 @@ class VirtualThread implements ActorThread {
     this.#isAlive = false;
     this.#note('end');
     const reason = verdict ?? new CodedError('ACTOR_KILLED', 'by order');
-    this.#die({
+    this.#death.resolve({
       selfInflicted: !this.#isStopRequested,
       reason,
       stack: '',

@@ -4,11 +4,12 @@ import { VirtualClock } from '../testing/virtual-clock.ts';
 import { SpanRecorder } from './recorder.ts';
 
 const TRACE = '7fffffff00000000000000001234abcd';
-const OPTIONS = { sample: Float64Array.of(1), process: 'cafecafe', epochUs: 1_000_000 };
+const OPTIONS = { sample: Float64Array.of(1), process: 'cafecafe', epochUs: Float64Array.of(1_000_000) };
 const ROOT = 'cafecafe1234abcd';
 
 function recorder(options = OPTIONS, prefix = '11111111') {
   const clock = new VirtualClock(0);
+  clock.adjust(1_000);
   return { clock, spans: new SpanRecorder('p2p', clock, prefix, options) };
 }
 
@@ -54,4 +55,15 @@ test('traces are sampled identically everywhere, and never exceed the capacity',
   assert.equal(kept.length + dropped, 10_000);
   assert.ok(dropped > 0);
   assert.equal(new Set(kept.map(({ id }) => id)).size, kept.length);
+});
+
+test('the times of spans follow a step of the clock, and ignore a small difference from it', () => {
+  const { clock, spans } = recorder({ ...OPTIONS, epochUs: Float64Array.of(1_000_000) });
+  const times = [1, 86_400_000, -86_400_000].map((stepMs) => {
+    const span = spans.begin(TRACE, 'propose', 0)!;
+    clock.adjust(stepMs);
+    span.end('');
+    return spans.take().spans.flatMap(({ start_us, end_us }) => [start_us, end_us]);
+  });
+  assert.deepEqual(times.flat(), [1_000_000, 1_000_000, 86_401_001_000, 86_401_001_000, 1_001_000, 1_001_000]);
 });

@@ -1,4 +1,5 @@
 import type { Clock } from '../clock.ts';
+import { MIN_STEP_MS } from '../util/wall-clock.ts';
 import { parentIn, type Recorded, type Span, type SpanAttributes, type TracingOptions, traceOf } from './span.ts';
 
 /** The limit of spans waiting for collection, which happens once a second. Further spans are dropped and counted. */
@@ -21,6 +22,7 @@ export class SpanRecorder {
   /** The prefix of the span ids of this incarnation. */
   readonly #prefix: string;
   #count = 0;
+  /** Their times are monotonic until they are taken. */
   #spans: Span[] = [];
   #dropped = 0;
 
@@ -44,7 +46,7 @@ export class SpanRecorder {
     const id = this.#nextId();
     const parent = parentIn(context) || this.#root(trace);
     const startUs = this.#nowUs();
-    const about = { waited_us: Math.max(0, startUs - this.#options.epochUs - sentUs) };
+    const about = { waited_us: Math.max(0, startUs - sentUs) };
     const end = (error: string): void => this.#keep({ trace, id, parent, name, start_us: startUs, error, about });
     return { context: `${trace}-${id}`, end };
   }
@@ -53,13 +55,19 @@ export class SpanRecorder {
     const { trace, name, sinceNs, isRoot = false, about = {} } = work;
     if (!this.#isRecorded(trace)) return;
     const [id, parent] = isRoot ? [this.#root(trace), ''] : [this.#nextId(), this.#root(trace)];
-    const startUs = this.#options.epochUs + Number(sinceNs / 1_000n);
+    const startUs = Number(sinceNs / 1_000n);
     this.#keep({ trace, id, parent, name, start_us: startUs, error: '', about });
   }
 
   /** Returns the spans recorded since the last call, and the number that were dropped. */
   take(): Recorded {
-    const recorded = { spans: this.#spans, dropped: this.#dropped };
+    const epochUs = this.#readEpochUs();
+    const spans = this.#spans.map((span) => ({
+      ...span,
+      start_us: epochUs + span.start_us,
+      end_us: epochUs + span.end_us,
+    }));
+    const recorded = { spans, dropped: this.#dropped };
     this.#spans = [];
     this.#dropped = 0;
     return recorded;
@@ -80,8 +88,15 @@ export class SpanRecorder {
     return this.#prefix + this.#count.toString(16).padStart(8, '0');
   }
 
+  #readEpochUs(): number {
+    const { epochUs } = this.#options;
+    const measuredUs = this.#clock.now() * 1_000 - this.#nowUs();
+    if (Math.abs(measuredUs - epochUs[0]!) > MIN_STEP_MS * 1_000) epochUs[0] = measuredUs;
+    return epochUs[0]!;
+  }
+
   #nowUs(): number {
-    return this.#options.epochUs + Number(this.#clock.monotonicNs() / 1_000n);
+    return Number(this.#clock.monotonicNs() / 1_000n);
   }
 
   #keep(span: Omit<Span, 'actor' | 'end_us'>): void {

@@ -5,9 +5,10 @@ export interface TracingOptions {
   /** Eight hex digits that identify this process. */
   readonly process: string;
   /**
-   * The time since the epoch at which the monotonic clock was zero, in µs. This is more precise than the wall clock.
+   * One number in shared memory: the time since the epoch at which the monotonic clock was zero, in µs. This is more
+   * precise than the wall clock. A thread that notices a step of the wall clock sets it again for all.
    */
-  readonly epochUs: number;
+  readonly epochUs: Float64Array;
 }
 
 /** A piece of work that belongs to a trace. */

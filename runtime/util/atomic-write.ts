@@ -21,10 +21,6 @@ export function writeFileAtomically(path: string, text: string | Uint8Array, mod
 export async function syncDirectory(path: string): Promise<void> {
   // A directory cannot be opened on Windows, and need not be synced there.
   if (process.platform === 'win32') return;
-  const handle = await promises.open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await promises.open(path, 'r');
+  await handle.sync();
 }

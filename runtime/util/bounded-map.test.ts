@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { BoundedMap } from './bounded-map.ts';
 
-it('evicts the same entries as a Map that deletes its first key', () => {
+it('evicts the same entries as a Map that deletes its first key', async () => {
   const operation = fc.constantFrom('set', 'set', 'set', 'setNewest', 'setNewest', 'delete', 'clear');
   const steps = fc.array(fc.tuple(operation, fc.nat(9)), { size: 'large' });
   const property = fc.property(fc.nat(4), steps, (maxSize, all) => {
@@ -16,5 +16,5 @@ it('evicts the same entries as a Map that deletes its first key', () => {
       assert.deepEqual([...map], [...model]);
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,6 +1,7 @@
 /**
  * A Map that evicts its oldest entry when it would exceed `maxSize`. As in any Map, `set` leaves an existing key in its
- * position. Use `setNewest` to evict the least recently written entry instead.
+ * position. Use `setNewest` to evict the least recently written entry instead. Do not use `getOrInsert` or
+ * `getOrInsertComputed`: they bypass `set`, and so the limit.
  */
 export class BoundedMap<K, V> extends Map<K, V> {
   readonly #maxSize: number;

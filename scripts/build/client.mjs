@@ -7,13 +7,13 @@
  * only the root package.json of an installed package, so its `sideEffects` lists the sources and the other bundles.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, join } from 'node:path';
 import { build } from 'esbuild';
+import { OLDEST_BROWSERS } from './browsers.mjs';
 import { writtenEntries } from './bundle.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const ENTRY = 'sdk/client.ts';
 /** The outputs of the entry points that exist only to split the bundle. */
 const UNUSED = 'unused-';
@@ -48,7 +48,7 @@ export async function bundleClient(dist) {
       bundle: true,
       splitting: true,
       format: 'esm',
-      target: 'es2022',
+      target: OLDEST_BROWSERS,
       legalComments: 'none',
       // Minifying would remove the annotations that mark calls as pure. The user's bundler minifies.
       logLevel: 'warning',

@@ -2,6 +2,9 @@
  * Commands that send a few requests and exit spend most of their time loading. They get one script, which V8's code cache
  * can store. A script of all commands would be over twice as large, and slow where the cache cannot be written.
  */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { deferredImports } from './deferred-imports.mjs';
 
 /** Each is the name of a command, and of its directory in cli/commands/. `start` is here to save memory. */
@@ -26,11 +29,22 @@ const SCRIPT_COMMANDS = [
 const DEFERRED =
   /^(#|[.#].*\/)(routes|chain|keys|config|load|local-network|sdk|wasm)\/|^(jsonc-parser|node:(crypto|https|tls|readline\/promises))$/;
 
-/** A command that has succeeded has compiled what it needs. A node has changed V8's flags, so its cache would be useless. */
-export const COMMAND_SOURCE = `import './runtime/build-identity.ts';
+/** Returns the outlines of cli/program.ts. */
+export async function collectOutlines() {
+  const { stdout } = await promisify(execFile)(process.execPath, [join(import.meta.dirname, 'print-outlines.mjs')]);
+  return JSON.parse(stdout);
+}
+
+/**
+ * A command that has succeeded has compiled what it needs, and so has a mistyped one. A node has changed V8's flags, so
+ * its cache would be useless.
+ */
+export function commandSource(outlines) {
+  return `import './runtime/build-identity.ts';
 import { runCommandLine } from './cli/run.ts';
-if (process.argv[2] !== 'start') process.on('exit', (code) => code === 0 && keepCode());
-runCommandLine();`;
+if (shared.use !== 'start') process.on('exit', (code) => (code === 0 || shared.use === 'overview') && keepCode());
+runCommandLine(${JSON.stringify(outlines)});`;
+}
 
 /** Leaves the other commands out. cli/program.ts loads only the one that was asked for. */
 const onlyScriptCommands = {
@@ -46,12 +60,20 @@ export function commandPlugins(root) {
   return [onlyScriptCommands, deferredImports(root, DEFERRED)];
 }
 
-/** The text of main.js, which runs either the script or the modules of all commands. @param script its file name */
-export function mainModule(script) {
-  return `const command = process.argv[2];
-if (${JSON.stringify(SCRIPT_COMMANDS)}.includes(command)) {
+/**
+ * The text of main.js, which runs either the script or the modules of all commands. The script also prints the
+ * overview, and refuses a mistyped name.
+ * @param script its file name
+ */
+export function mainModule(script, outlines) {
+  // The version needs so little that the modules are faster than a script without its cache.
+  const others = [...Object.keys(outlines).filter((name) => !SCRIPT_COMMANDS.includes(name)), '-V', '--version'];
+  return `const command = process.argv.slice(2).find((word) => word !== 'help' && word !== '--');
+if (${JSON.stringify(others)}.includes(command)) await import('./commands.js');
+else {
   const { runCompiled } = await import('./compiled-code.js');
-  runCompiled(new URL('./${script}', import.meta.url), { use: command });
-} else await import('./commands.js');
+  const use = ${JSON.stringify(SCRIPT_COMMANDS)}.includes(command) ? command : 'overview';
+  runCompiled(new URL('./${script}', import.meta.url), { use, shared: { use } });
+}
 `;
 }

@@ -5,15 +5,11 @@
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
-import { Piscina } from 'piscina';
-import { generateField } from '../../wasm/assembly/ed25519/generate.mjs';
+import { join } from 'node:path';
 import { newestMs } from './newest.mjs';
+import { runNode } from './run-node.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const output = join(root, 'wasm', 'build');
 const digestsFile = join(root, 'wasm', 'kernels.sha256');
 
@@ -24,50 +20,34 @@ const KERNELS = {
   trie: ['plain', 'simd'],
 };
 
-const COMPILER = join(root, 'scripts/build/compile-kernel.mjs');
-/** Each thread has to load and warm up its own compiler, so more would gain little. */
-const MAX_THREADS = 2;
+const COMPILER = join(import.meta.dirname, 'compile-kernels.mjs');
 /** The compiler is itself WebAssembly. By default, V8 optimizes far more of it than pays off in one build. */
 const OPTIMIZE_LATER = '--wasm-tiering-budget=100000000';
 
-const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => ({ kernel, build })));
-const fileOf = ({ kernel, build }) => `${kernel}.${build}.wasm`;
+const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => `${kernel}.${build}.wasm`));
 
-/** Compiles the kernels that are older than their sources. @throws compiler errors */
+/** Compiles the kernels that are older than their sources. @throws after the compiler has printed its errors */
 export async function buildKernels() {
-  mkdirSync(output, { recursive: true });
-  generateField();
-  const sources = [
-    join(root, 'wasm', 'assembly'),
-    join(root, 'asconfig.json'),
-    COMPILER,
-    fileURLToPath(import.meta.url),
-  ];
+  const sources = [join(root, 'wasm', 'assembly'), join(root, 'asconfig.json'), COMPILER, import.meta.filename];
   const changedMs = Math.max(...sources.map(newestMs));
-  const stale = files.filter((file) => newestMs(join(output, fileOf(file))) < changedMs);
+  const stale = files.filter((file) => newestMs(join(output, file)) < changedMs);
   if (stale.length === 0) return;
-  setFlagsFromString(OPTIMIZE_LATER);
-  const threads = Math.min(MAX_THREADS, availableParallelism());
-  const pool = new Piscina({ filename: COMPILER, minThreads: threads, maxThreads: threads });
-  const compile = async (file) => {
-    const messages = await pool.run({ ...file, root, outFile: join('wasm', 'build', fileOf(file)) });
-    // Print warnings only. The compiler also emits a harmless note about its last optimisation pass.
-    if (messages.includes('WARNING')) process.stderr.write(messages);
-  };
-  await Promise.all(stale.map(compile)).finally(() => pool.destroy());
+  mkdirSync(output, { recursive: true });
+  if (!(await runNode([OPTIMIZE_LATER, COMPILER, ...stale]))) throw new Error('the kernels do not compile');
 }
 
 function digests() {
   const line = (file) => {
     const digest = createHash('sha256')
-      .update(readFileSync(join(output, fileOf(file))))
+      .update(readFileSync(join(output, file)))
       .digest('hex');
-    return `${digest}  ${fileOf(file)}\n`;
+    return `${digest}  ${file}\n`;
   };
   return files.map(line).join('');
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
+  await buildKernels();
   if (process.argv.includes('--write')) {
     writeFileSync(digestsFile, digests());
   } else if (readFileSync(digestsFile, 'utf8') !== digests()) {

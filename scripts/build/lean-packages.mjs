@@ -22,6 +22,14 @@ const NEEDED = [
   [/[\\/]light-my-request[\\/]index\.js$/, {}],
 ];
 
+/** Packages that one importer gets as an empty module. All others get the real package. */
+const EMPTIED = [
+  // `debug` loads this if it happens to be installed, although it does not declare it.
+  [/^supports-color$/, /node_modules.debug/],
+  // Fastify's Swagger plugin loads this for YAML output, which we do not use.
+  [/^yaml$/, /node_modules.@fastify/],
+];
+
 /** Fastify loads its default compilers, with Ajv, although rpc sets its own. */
 const COMPILERS = [
   /[\\/]@fastify[\\/]ajv-compiler[\\/]index\.js$/,
@@ -38,24 +46,16 @@ export const LEAN_INPUTS = [
   ...NEEDED.map(([filter]) => filter),
   ...COMPILERS,
   DECODERS,
-  /\/@opentelemetry\/otlp-transformer\/build\/esm\//,
+  /^empty:supports-color$/,
   /^empty:yaml$/,
   /^required:node:http$/,
 ];
 
 export const leanPackages = {
   name: 'lean-packages',
-  setup({ onResolve, onLoad, resolve }) {
-    // OpenTelemetry gives Node.js its CommonJS files. Unused code can be dropped only from the ES modules beside them.
-    onResolve({ filter: /^@opentelemetry\// }, async ({ path, kind, resolveDir, pluginData }) => {
-      if (pluginData === 'usual') return undefined;
-      const usual = await resolve(path, { kind, resolveDir, pluginData: 'usual' });
-      return { ...usual, path: usual.path.replace(/(@opentelemetry.[\w-]+.build.)src/, '$1esm') };
-    });
-    // Fastify's Swagger plugin loads this for YAML output, which we do not use. Our own imports get the real package.
-    onResolve({ filter: /^yaml$/ }, ({ path, importer }) =>
-      /node_modules.@fastify/.test(importer) ? { path, namespace: 'empty' } : undefined,
-    );
+  setup({ onResolve, onLoad }) {
+    for (const [filter, user] of EMPTIED)
+      onResolve({ filter }, ({ path, importer }) => (user.test(importer) ? { path, namespace: 'empty' } : undefined));
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
     for (const filter of COMPILERS) onLoad({ filter }, () => ({ contents: NO_COMPILER }));
     onLoad({ filter: DECODERS }, ({ path }) => ({

@@ -1,27 +1,33 @@
 /**
- * Builds the parts that are out of date. Without arguments it builds all, at the same time.
+ * Builds the parts that are out of date. Without arguments it builds all.
  *
  * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web
  *   page (dist/page), type declarations (dist/types), licence notices and the SBOM.
- * - `tests` compiles every source file into dist, for tests, benchmarks and the generated docs.
- * - `check` checks the types. `npm test` leaves it out, because it takes longer than compiling.
+ * - `tests` bundles the programs that tests start dozens of times (dist/one-thread).
+ * - `check` checks the types.
+ *
+ * The argument `kernels` builds only those, which is all that the sources need to run.
+ *
+ * The steps run one after another, so that a server with 2 GB of memory can build the product, whatever its cores.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { SOURCES } from '../sources.mjs';
 import { bundledPackages } from './bundled-packages.mjs';
+import { collectOutlines } from './command-script.mjs';
 import { findCommit } from './commit.mjs';
 import { findDeclarations } from './declarations.mjs';
+import { buildKernels } from './kernels.mjs';
 import { licences } from './licences.mjs';
 import { checkNamedFiles } from './named-files.mjs';
 import { newestMs } from './newest.mjs';
+import { patchPackages } from './patched-packages.mjs';
+import { runNode } from './run-node.mjs';
 import { sbom } from './sbom.mjs';
+import { checkClockReads } from './steady-clock.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const dist = join(root, 'dist');
 const types = join(dist, 'types');
 
@@ -50,27 +56,29 @@ export type IbcMessage = { readonly $typeName: string; readonly [field: string]:
 
 /** The compiler's default is four. Each checker repeats the work on shared types, so it needs a core to itself. */
 const CHECKERS = Math.min(4, Math.ceil(availableParallelism() / 2));
-/** With this much memory, the compiler and esbuild, which are written in Go, can collect garbage less often. */
-const AMPLE_MEMORY_BYTES = 12e9;
+/** With this much memory, the type check, which is written in Go, can collect garbage less often. */
+const HAS_AMPLE_MEMORY = Math.min(totalmem(), process.constrainedMemory() || Infinity) >= 12e9;
+/** The environment without `BUNDLER_SETTINGS`. The type check needs more memory than they allow. */
+const COMPILER_ENVIRONMENT = { ...process.env };
+/** esbuild is written in Go too. It collects garbage only near this limit, which it may exceed if it must. */
+const BUNDLER_SETTINGS = { GOGC: 'off', GOMEMLIMIT: '500MiB' };
 
 const BUILD = {
   async product() {
     const { bundleThreads } = await import('./bundle.mjs');
     const { bundleClient } = await import('./client.mjs');
-    const { buildKernels } = await import('./kernels.mjs');
     const { LIBRARY_FILE } = await import('./library.mjs');
     const { bundlePage } = await import('./page.mjs');
     const { checkRewrittenInputs } = await import('./rewritten-inputs.mjs');
     for (const directory of [types, PROTO]) rmSync(directory, { recursive: true, force: true });
     cpSync(join(root, 'chain/proto'), PROTO, { recursive: true });
-    const kernels = buildKernels();
-    const [threads, client, page] = await Promise.all([
-      bundleThreads(dist),
-      kernels.then(() => bundleClient(dist)),
-      kernels.then(() => bundlePage(dist)),
-      compile('tsconfig.types.json'),
-    ]);
+    // These two small steps fit beside the kernels.
+    const [outlines] = await Promise.all([compile('tsconfig.types.json').then(collectOutlines), buildKernels()]);
+    const threads = await bundleThreads(dist, outlines);
+    const client = await bundleClient(dist);
+    const page = await bundlePage(dist);
     checkRewrittenInputs(threads);
+    checkClockReads(root, bundledPackages(threads, { hasKernels: false }));
     checkNamedFiles(root, join(dist, 'threads'));
     writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));
     const library = threads.filter(({ outputs }) => Object.keys(outputs).some((path) => LIBRARY_FILE.test(path)));
@@ -85,39 +93,16 @@ const BUILD = {
     writeFileSync(join(types, 'package.json'), '{ "type": "commonjs", "imports": { "#*.ts": "./*.d.ts" } }\n');
   },
   async tests() {
-    // Outputs of deleted sources must not stay: the test runner and Node would still find them.
-    const kept = [
-      'threads',
-      'client',
-      'page',
-      'types',
-      'sbom.cdx.json',
-      'actors-licenses.txt',
-      '.product',
-      '.checked',
-      '.tsbuildinfo',
-      'node_modules',
-    ];
-    for (const name of existsSync(dist) ? readdirSync(dist) : []) {
-      if (!kept.includes(name)) rmSync(join(dist, name), { recursive: true });
-    }
-    await compile('tsconfig.json', '--noCheck', '--incremental', 'false');
-    const { bundlePackages } = await import('./packages.mjs');
     const { bundleOneThread } = await import('./one-thread.mjs');
-    await Promise.all([bundlePackages(root, dist), bundleOneThread(dist)]);
+    await bundleOneThread(dist);
   },
-  check: () => compile('tsconfig.json', '--noEmit'),
+  check: () => compile('tsconfig.json', HAS_AMPLE_MEMORY ? { GOGC: '300' } : {}),
 };
 
-/**
- * The native compiler is six times faster. The `typescript` package is installed only because dependency-cruiser needs
- * its API.
- */
-async function compile(project, ...flags) {
-  const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  const parameters = [tsc, '-p', project, '--checkers', String(CHECKERS), ...flags];
-  const [code] = await once(spawn(process.execPath, parameters, { cwd: root, stdio: 'inherit' }), 'exit');
-  if (code !== 0) throw new Error(`${project} does not compile`);
+async function compile(project, settings = {}) {
+  const parameters = ['node_modules/typescript/bin/tsc', '-p', project, '--checkers', String(CHECKERS)];
+  if (!(await runNode(parameters, { ...settings, ...COMPILER_ENVIRONMENT })))
+    throw new Error(`${project} does not compile`);
 }
 
 /** A failure lets the other parts finish. */
@@ -143,6 +128,13 @@ function keepDeclarationsOf(libraries) {
   }
 }
 
+/** Scanning the sources takes longer than a unit test, so it is skipped if only the kernels are wanted. */
+function findStale(parts) {
+  if (parts.length === 0) return [];
+  const changedMs = Math.max(...SOURCES.map((source) => newestMs(join(root, source))));
+  return parts.filter((part) => newestMs(BUILT[part]) < changedMs);
+}
+
 function recordedCommit() {
   return existsSync(COMMIT) ? readFileSync(COMMIT, 'utf8') : undefined;
 }
@@ -150,18 +142,18 @@ function recordedCommit() {
 // Set by scripts/prepare.mjs.
 if (process.env.POTOROO_BUILD_LATER) process.exit(0);
 
-const changedMs = Math.max(...SOURCES.map((source) => newestMs(join(root, source))));
-const defaultParts = process.env.npm_command === 'test' ? ['product', 'tests'] : Object.keys(BUILD);
-const parts = process.argv.length > 2 ? process.argv.slice(2) : defaultParts;
-const stale = parts.filter((part) => newestMs(BUILT[part]) < changedMs);
-if (stale.length > 0 && !existsSync(join(root, 'node_modules/esbuild'))) {
+const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUILD);
+const stale = findStale(parts.filter((part) => part in BUILD));
+const canBuild = existsSync(join(root, 'node_modules/esbuild'));
+if (stale.length > 0 && !canBuild) {
   const hasEarlierBuild = stale.every((part) => existsSync(BUILT[part]));
   console.error(hasEarlierBuild ? KEEPING_EARLIER_BUILD : CANNOT_BUILD);
   process.exit(hasEarlierBuild ? 0 : 1);
 }
-const commit = findCommit(root, process.env.POTOROO_COMMIT);
-if (Math.min(totalmem(), process.constrainedMemory() || Infinity) >= AMPLE_MEMORY_BYTES) process.env.GOGC ??= '300';
-await Promise.all(stale.map(buildPart));
+if (canBuild) patchPackages(root);
+if (parts.includes('kernels')) await buildKernels();
+const commit = parts.includes('product') ? findCommit(root, process.env.POTOROO_COMMIT) : undefined;
+for (const [name, value] of Object.entries(BUNDLER_SETTINGS)) process.env[name] ??= value;
+for (const part of stale) await buildPart(part);
 // Committing changes no source file, so this is checked even when nothing is stale.
-const hasProduct = parts.includes('product') && existsSync(BUILT.product);
-if (hasProduct && commit !== undefined && commit !== recordedCommit()) writeFileSync(COMMIT, commit);
+if (commit !== undefined && existsSync(BUILT.product) && commit !== recordedCommit()) writeFileSync(COMMIT, commit);

@@ -7,13 +7,15 @@ import { dirname, join, relative } from 'node:path';
 
 /** `new URL(name, base)`, where the base is the bundle itself or `BUILT` of runtime/built.ts. */
 const NAMED = /new URL\(\s*(?:[\w.]+\s*\?\?\s*)?([^;]{1,200}?),\s*(import\.meta\.url|moduleUrl|BUILT\d*)\s*\)/g;
+/** A call of `entryUrl` of runtime/built.ts. */
+const ENTRY = /\bentryUrl\d*\(\s*"(?:[^"]*\/)?([^"]+)",\s*(import\.meta\.url|moduleUrl)\s*\)/g;
 const LITERAL = /^(["'`])(.*)\1$/;
 
 /** Names that need not be in the package, or that cannot be resolved here. */
 const EXEMPT = [
   // Only an actor without a bundle is loaded from these two.
-  /^\.\.\/\.\.\/worker\.js$/,
-  /^actors\/\$\{\w+\}\/index\.js$/,
+  /^\.\.\/\.\.\/worker\.ts$/,
+  /^\.\.\/actors\/\$\{\w+\}\/index\.ts$/,
   // bundle.mjs writes one for every actor.
   /^threads\/\$\{\w+\}\.js$/,
   // It is absent outside a Git checkout.
@@ -27,7 +29,9 @@ const EXEMPT = [
  */
 export function findUnshipped(path, text, isShipped) {
   // esbuild breaks long lines, also inside strings.
-  return [...text.replaceAll('\\\n', '').matchAll(NAMED)].flatMap(([, expression, base]) => {
+  const urls = text.replaceAll('\\\n', '').replace(ENTRY, 'new URL("$1.js",$2)');
+  return [...urls.matchAll(NAMED)].flatMap(([, expression, base]) => {
+    if (expression.startsWith('IS_SOURCE')) return [];
     const name = LITERAL.exec(expression)?.[2];
     if (EXEMPT.some((pattern) => pattern.test(name))) return [];
     if (name === undefined || name.includes('${')) return [`${path} computes the name of a file: ${expression}`];

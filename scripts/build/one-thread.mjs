@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { actors, bundleScript, PARTS } from './bundle.mjs';
 import { leanPackages } from './lean-packages.mjs';
-import { patchedPackages } from './patched-packages.mjs';
 
 /** The bundles of the product that the command expects beside itself. */
 const NEIGHBOURS = ['compiled-code', 'index-worker', 'load-worker', 'pin-genesis-process', 'verify-worker'];
@@ -33,7 +32,7 @@ runOnOneThread({ ${loaders} }, keepCode);`;
     entryNames: '[name]',
     outdir: directory,
     external: ['piscina'],
-    plugins: [leanPackages, patchedPackages],
+    plugins: [leanPackages],
   });
   for (const name of NEIGHBOURS) symlinkSync(`../threads/${name}.js`, join(directory, `${name}.js`));
 }

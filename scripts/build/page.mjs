@@ -5,15 +5,15 @@
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, extname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, extname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { OLDEST_BROWSERS } from './browsers.mjs';
 import { leanPackages } from './lean-packages.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
 import { withoutDescriptions } from './without-descriptions.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const sources = join(root, 'web');
 const kernels = join(root, 'wasm', 'build');
 
@@ -46,7 +46,7 @@ export async function bundlePage(dist) {
       bundle: true,
       minify: true,
       format: 'esm',
-      target: 'es2022',
+      target: OLDEST_BROWSERS,
       legalComments: 'none',
       // The node does not serve the maps, so the bundles do not link to them.
       sourcemap: 'external',

@@ -1,18 +1,38 @@
-/** Applies the files in patches/ to packages while they are bundled. node_modules stays as npm installed it. */
-import { readFileSync } from 'node:fs';
+/**
+ * Edits installed packages in node_modules, so that the bundles and the tests, which run from their sources, get the same
+ * code. The original of an edited file stays beside it, for the day that its edit changes.
+ */
+import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isSteady, useSteadyClock } from './steady-clock.mjs';
 
-const readPatch = (name) => readFileSync(new URL(`../../patches/${name}.patch`, import.meta.url), 'utf8');
+/** Applies patches/ and the steady clock, unless that has been done. */
+export function patchPackages(root) {
+  const patch = readFileSync(join(root, 'patches/postgres.patch'), 'utf8');
+  edit(join(root, 'node_modules/postgres/src/connection.js'), (source) => applyPatch(source, patch));
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  for (const directory of Object.keys(packages).filter(isSteady)) {
+    const cwd = join(root, directory, 'dist/src');
+    for (const file of globSync('**/*.js', { cwd })) edit(join(cwd, file), useSteadyClock);
+  }
+}
 
-export const PATCHES = [{ filter: /[\\/]postgres[\\/]src[\\/]connection\.js$/, patch: readPatch('postgres') }];
+function edit(path, change) {
+  const original = `${path}.original`;
+  const current = readFileSync(path, 'utf8');
+  const source = existsSync(original) ? readFileSync(original, 'utf8') : current;
+  const changed = change(source);
+  if (changed === current) return;
+  replaceFile(original, source);
+  replaceFile(path, changed);
+}
 
-export const patchedPackages = {
-  name: 'patched-packages',
-  setup({ onLoad }) {
-    for (const { filter, patch } of PATCHES) {
-      onLoad({ filter }, ({ path }) => ({ contents: applyPatch(readFileSync(path, 'utf8'), patch) }));
-    }
-  },
-};
+/** An interruption leaves no half of a file, and other hard links to it keep their contents. */
+function replaceFile(path, text) {
+  const temporary = `${path}.${process.pid}`;
+  writeFileSync(temporary, text);
+  renameSync(temporary, path);
+}
 
 /** Applies a unified diff of one file. A hunk may have moved, but its lines must occur unchanged, and only once. */
 export function applyPatch(source, patch) {

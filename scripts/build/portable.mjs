@@ -1,10 +1,9 @@
 /** Bundles chain code for places without Node's modules: the page's light client, and `potoroo/client`. */
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { leanPackages } from './lean-packages.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const NODE_MODULES = join(root, 'sdk/portable/node.ts');
 
 /** One file replaces all of Node's built-in modules. */

@@ -2,8 +2,8 @@
  * Compares the error codes that the product throws or tests for with the lists in its `errors.ts` files, in both
  * directions. A code is a string, so no compiler reports a mistyped one.
  */
-import { readFileSync } from 'node:fs';
-import ts from 'typescript';
+import { globSync, readFileSync } from 'node:fs';
+import { API } from 'typescript/sync';
 import { findVariableParts, isForeign, RESPONSE_LISTS } from './error-codes/exceptions.mjs';
 import { scan } from './error-codes/scan.mjs';
 
@@ -25,13 +25,12 @@ const PRODUCT = [
   'wasm',
   'web',
 ];
-const SOURCE = /\.(tsx?|js)$|^bin\/potoroo$/;
+const SOURCES = [`{${PRODUCT}}/**/*.{ts,tsx,js}`, 'bin/potoroo', 'scripts/check-platform.mjs'];
 const SKIPPED = ['**/*.test.ts', '**/assembly', '**/dist', '**/gen', '**/node_modules', '**/testing'];
 const EXCEPTIONS = 'scripts/check/error-codes/exceptions.mjs';
 
-const files = PRODUCT.flatMap((directory) => ts.sys.readDirectory(directory, undefined, SKIPPED))
-  .filter((file) => SOURCE.test(file))
-  .concat(['scripts/check-platform.mjs'].filter(ts.sys.fileExists))
+const files = globSync(SOURCES, { exclude: SKIPPED })
+  .sort()
   .map((file) => ({ file, text: readFileSync(file, 'utf8') }));
 const variableParts = findVariableParts(files.map(({ text }) => text).join('\n'));
 
@@ -41,7 +40,8 @@ function expand(mention) {
   return [...new Set(parts)].map((part) => ({ ...mention, kind: 'thrown', code: mention.code.replace('*', part) }));
 }
 
-const mentions = files.flatMap(({ file, text }) => scan(file, text)).flatMap(expand);
+using api = new API();
+const mentions = files.flatMap(({ file, text }) => scan(api, file, text)).flatMap(expand);
 const ofKind = (...kinds) => mentions.filter(({ kind }) => kinds.includes(kind));
 const listed = new Set(ofKind('listed').map(({ code }) => code));
 const thrown = new Set(ofKind('thrown', 'printed').map(({ code }) => code));
@@ -74,4 +74,4 @@ if (listed.size === 0) faults.push('no list was found: the sources were not chec
 for (const fault of faults) console.error(fault);
 if (faults.length > 0) console.error(`Correct the code or the module's errors.ts. Other names go into ${EXCEPTIONS}.`);
 console.error(`error codes: ${listed.size} listed, ${faults.length} wrong`);
-process.exit(faults.length > 0 ? 1 : 0);
+process.exitCode = faults.length > 0 ? 1 : 0;

@@ -10,13 +10,12 @@ import { once } from 'node:events';
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { findCommit } from '../build/commit.mjs';
 import { contextFiles, parseDockerfile } from './dockerfile.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = join(import.meta.dirname, '../..');
 const DOCKERFILE = join(root, 'deploy/docker/Dockerfile');
 const START_TIMEOUT_MS = 120_000;
 const POLL_MS = 500;

@@ -2,8 +2,9 @@
  * Fails where the product recognises a message by a field's name, as in `'to' in message`. Such a test also catches
  * every later message with that field, and no compiler reports it. Test the type, or ask the message's row.
  */
-import { readFileSync } from 'node:fs';
-import ts from 'typescript';
+import { globSync, readFileSync } from 'node:fs';
+import { isBinaryExpression, isCallExpression, SyntaxKind } from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 const PRODUCT = [
   'actors/pocket',
@@ -26,15 +27,15 @@ const MODEL = 'actors/pocket/utility/testing/model/plain-ledger.ts';
 const MESSAGE_TYPE = /^(utility\.Message|ibc\..*\.Msg)/;
 const JSON_SIGNERS = ['signer', 'from_addr'];
 
-const files = PRODUCT.flatMap((directory) => ts.sys.readDirectory(directory, ['.ts', '.tsx'])).filter(
+const files = globSync(PRODUCT.map((directory) => `${directory}/**/*.{ts,tsx}`)).filter(
   (file) => !TEST.test(file) && /' in |hasOwn\(/.test(readFileSync(file, 'utf8')),
 );
-const { compilerOptions } = JSON.parse(readFileSync('tsconfig.json', 'utf8'));
-const program = ts.createProgram([...files, MODEL], ts.convertCompilerOptionsFromJson(compilerOptions, '.').options);
-const checker = program.getTypeChecker();
+using api = new API();
+const program = api.createProgram([...files, MODEL], api.parseConfigFile('tsconfig.json').options);
+const { checker } = program.getProject();
 
 function isMessage(type) {
-  if (type.isUnion()) return type.types.some(isMessage);
+  if (type.isUnionType()) return type.getTypes().some(isMessage);
   const tag = type.getProperty('$typeName') ?? type.getProperty('type');
   if (tag === undefined) return JSON_SIGNERS.some((name) => type.getProperty(name) !== undefined);
   return MESSAGE_TYPE.test(checker.getTypeOfSymbol(tag).value ?? '');
@@ -42,8 +43,8 @@ function isMessage(type) {
 
 /** The expression that a node tests for a field, if it does. */
 function testedBy(node) {
-  if (ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.InKeyword) return node.right;
-  return ts.isCallExpression(node) && node.expression.getText() === 'Object.hasOwn' ? node.arguments[0] : undefined;
+  if (isBinaryExpression(node) && node.operatorToken.kind === SyntaxKind.InKeyword) return node.right;
+  return isCallExpression(node) && node.expression.getText() === 'Object.hasOwn' ? node.arguments[0] : undefined;
 }
 
 function findFieldTests(file) {
@@ -54,7 +55,7 @@ function findFieldTests(file) {
     if (tested && isMessage(checker.getTypeAtLocation(tested))) {
       found.push(`${file}:${source.getLineAndCharacterOfPosition(node.getStart()).line + 1}: ${node.getText()}`);
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(source);
   return found;
@@ -64,4 +65,4 @@ const violations = files.flatMap(findFieldTests);
 if (findFieldTests(MODEL).length === 0) violations.push(`nothing was found in ${MODEL}: the sources were not checked`);
 for (const violation of violations) console.error(violation);
 console.error(`messages recognised by a field's name: ${violations.length}`);
-process.exit(violations.length > 0 ? 1 : 0);
+process.exitCode = violations.length > 0 ? 1 : 0;

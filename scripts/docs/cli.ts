@@ -16,7 +16,7 @@ const CONVENTIONS = `- **\`<key>\` and \`<from>\`** are the key that signs and p
 - **The node** is that of the default home. Without one, it is the local network that runs in \`./localnet\`, else \`http://127.0.0.1:50832\`.
 - **Output** for people shows Bech32 and POKT. Scripts should use \`--json\` or \`--field\`, which give hex and uPOKT. Notes and warnings go to standard error.
 - **Dates** of future heights are estimates, from the usual pace of the last 100,000 blocks. Beyond two hours they are rounded to the hour, and beyond a day they have no time. A command that asks no node shows none.
-- **A [hazard](hazards.md)** stops a command before it signs, such as a mistyped address or a transaction that would fail. A terminal asks, and a script needs \`--allow CODE\`.
+- **A [hazard](hazards.md)** stops a command before it signs, such as a mistyped address or a transaction that would fail. A terminal asks, and a script needs the \`--allow\` options that the error names.
 - **Exit codes** are 0 for success, 1 for a failure and 2 for a usage error. Every error begins with a [stable code](errors.md).`;
 
 /** Generates the index, and a page for each top-level command. @returns the pages by their path in the repository */

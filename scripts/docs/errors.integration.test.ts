@@ -45,7 +45,7 @@ test('the check of error codes reports each wrong one with its line, and nothing
 });
 
 test('the reference has one row for each code, with all its meanings', async () => {
-  const page = await errorsReference(join(ROOT, 'dist'));
+  const page = await errorsReference(ROOT);
   const codes = page.match(/^\| `\w+`/gm)!;
   assert.equal(new Set(codes).size, codes.length);
   assert.match(page, /^\| `ROUTE_NOT_FOUND` .*openapi.*metrics server/m);

@@ -36,8 +36,8 @@ const groupOf = ({ directory }: Listing): number => GROUPS.findIndex(([, , patte
 const linkTo = (title: string): string => `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
 
 /** Lists every error code once: among the result codes, or else in the first group that has it. */
-export async function errorsReference(built: string): Promise<string> {
-  const listings = (await findModules(built, /errors\.js$/))
+export async function errorsReference(root: string): Promise<string> {
+  const listings = (await findModules(root, /errors\.ts$/))
     .filter(({ directory }) => !directory.endsWith('/testing'))
     .flatMap(({ directory, exports }) =>
       Object.entries(exports)

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { cliReference } from './cli.ts';
 import { clientReference } from './client/reference.ts';
 import { byronConfigReference, configReference, configSchemaReference, ibcConfigReference } from './config.ts';
@@ -23,10 +22,9 @@ import { sqlReference } from './sql.ts';
  * writes nothing and exits with 1 if any file is out of date.
  */
 
-const BUILT = join(dirname(fileURLToPath(import.meta.url)), '../..');
-const ROOT = join(BUILT, '..');
+const ROOT = join(import.meta.dirname, '../..');
 
-type Generator = (built: string) => string | Promise<string>;
+type Generator = (root: string) => string | Promise<string>;
 
 /** The generated files, by path in the repository. */
 const GENERATED: Readonly<Record<string, Generator>> = {
@@ -41,10 +39,10 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/config.schema.json': configSchemaReference,
   ...Object.fromEntries(Object.entries(await cliReference()).map(([name, text]) => [name, () => text])),
   'docs/reference/sql.md': sqlReference,
-  'docs/reference/alerts.md': () => alertsReference(ROOT),
+  'docs/reference/alerts.md': alertsReference,
   'docs/reference/health.md': healthReference,
-  'docs/reference/client.md': () => clientReference(ROOT),
-  'docs/reference/chart.md': () => chartReference(ROOT),
+  'docs/reference/client.md': clientReference,
+  'docs/reference/chart.md': chartReference,
   // Not in the chart, which sets up no PostgreSQL data source.
   'deploy/grafana/chain.json': () => grafanaJson('chain', CHAIN_DASHBOARD),
   'deploy/helm/potoroo/Chart.yaml': chartYaml,
@@ -68,7 +66,7 @@ async function main(check: boolean): Promise<number> {
   const stale: string[] = [];
   for (const [name, generate] of Object.entries(GENERATED)) {
     const path = join(ROOT, name);
-    const text = await generate(BUILT);
+    const text = await generate(ROOT);
     if (existsSync(path) && readFileSync(path, 'utf8') === text) continue;
     stale.push(name);
     if (check) continue;

@@ -8,9 +8,9 @@ type Factory = (registry: Registry, rest: unknown) => unknown;
 const ANYTHING: unknown = new Proxy(() => 0, { get: () => () => 0 });
 
 /** Lists every metric, grouped by the module that creates it. */
-export async function metricsReference(built: string): Promise<string> {
+export async function metricsReference(root: string): Promise<string> {
   const sections: string[] = [];
-  for (const { directory, exports } of await findModules(built, /metrics\.js$/)) {
+  for (const { directory, exports } of await findModules(root, /metrics\.ts$/)) {
     const registry = new Registry();
     for (const [name, factory] of Object.entries(exports)) {
       if (name.endsWith('Metrics') && typeof factory === 'function') (factory as Factory)(registry, ANYTHING);

@@ -1,8 +1,8 @@
-import { join, relative } from 'node:path';
+import { globSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { listDirectory } from '#runtime/util/list-directory.ts';
 
-/** A compiled module of the node and what it exports. */
+/** A module of the node and what it exports. */
 export interface FoundModule {
   /** The directory relative to the root, such as `actors/pocket/rpc`. */
   readonly directory: string;
@@ -29,27 +29,17 @@ const SOURCES = [
 ];
 
 /** Imports every module whose file name matches, in the order of their paths. */
-export async function findModules(built: string, name: RegExp): Promise<FoundModule[]> {
-  const files = SOURCES.flatMap((source) => filesUnder(join(built, source))).filter((file) =>
-    name.test(file.slice(file.lastIndexOf('/') + 1)),
-  );
+export async function findModules(root: string, name: RegExp): Promise<FoundModule[]> {
+  const files = globSync(`{${SOURCES}}/**/*.ts`, {
+    cwd: root,
+    exclude: ['**/*.test.ts', '**/node_modules/**', 'wasm/assembly/**'],
+  }).filter((file) => name.test(basename(file)));
   const found: FoundModule[] = [];
   for (const file of files.sort()) {
-    const exports = (await import(pathToFileURL(file).href)) as Record<string, unknown>;
-    found.push({ directory: relative(built, join(file, '..')), exports });
+    const exports = (await import(pathToFileURL(join(root, file)).href)) as Record<string, unknown>;
+    found.push({ directory: dirname(file), exports });
   }
   return found;
-}
-
-function filesUnder(directory: string): string[] {
-  try {
-    return listDirectory(directory, { recursive: true })
-      .map((file) => join(directory, file).replaceAll('\\', '/'))
-      .filter((file) => file.endsWith('.js') && !file.endsWith('.test.js'));
-  } catch {
-    // A source directory may not have been built.
-    return [];
-  }
 }
 
 /** Formats a Markdown table, escaping its cells. */

@@ -13,8 +13,8 @@ import { CodedError } from '#runtime/errors.ts';
 import { keptText } from '#runtime/io/files/testing/kept-text.ts';
 
 /** Generates the document that a node serves at /v1/openapi.json. The API is constructed but never started. */
-export async function openapiReference(built: string): Promise<string> {
-  const { version } = JSON.parse(readFileSync(join(built, '..', 'package.json'), 'utf8')) as { version: string };
+export async function openapiReference(root: string): Promise<string> {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   const config = rpcConfigSchema.parse({});
   const metrics = rpcMetrics(new Registry());
   const tip = new SharedTip();

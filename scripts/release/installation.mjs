@@ -15,7 +15,8 @@ export function copyNode(installation) {
     ([name, value]) => name.startsWith('node_shared') && value === true,
   );
   if (usesSystemLibraries || licence === undefined) {
-    throw new Error(`${node} cannot be shipped. Run this with a self-contained Node.js from nodejs.org.`);
+    const reason = usesSystemLibraries ? "it needs this system's libraries" : 'its licence file is missing';
+    throw new Error(`${node} cannot be shipped, because ${reason}. Run this with a Node.js from nodejs.org.`);
   }
   cpSync(node, join(installation, 'libexec/node'));
   cpSync(licence, join(installation, 'libexec/LICENSE.node'));

@@ -1,14 +1,11 @@
-/**
- * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the
- * operator, the libraries' packages, and their checksums. The archive and the images are for this machine's platform. It
- * needs no container engine and no registry. `--no-images` leaves the images out.
- */
+/** `npm run release`. The libraries' packages come first, because they need neither Node.js nor PostgreSQL to be shipped. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { findCommit } from '../build/commit.mjs';
+import { runNode } from '../build/run-node.mjs';
 import { copyNode, copyPackage, setLauncher } from './installation.mjs';
 import { LIBRARIES, packLibrary } from './library-packages.mjs';
 import { writeImage } from './oci-image.mjs';
@@ -17,22 +14,37 @@ import { packDirectory, sha256File } from './tar.mjs';
 
 /** The major version that releases ship, like deploy/docker/Dockerfile. */
 const SHIPPED_NODE = 26;
-if (Number.parseInt(process.versions.node, 10) !== SHIPPED_NODE && !process.argv.includes('--any-node')) {
-  console.error(
-    `potoroo: a release ships the Node.js that builds it. Use Node.js ${SHIPPED_NODE}, or ship ${process.version} with: npm run release -- --any-node`,
-  );
-  process.exit(1);
-}
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
+const OPTIONS = {
+  'no-images': { type: 'boolean' },
+  'any-node': { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+};
+
+const USAGE = `Usage: npm run release -- [options]
+
+Build Potoroo, and replace release/ with these files for this machine's platform:
+  - the packages potoroo-actors and potoroo-client
+  - an archive that runs without Node.js or npm
+  - on Linux, OCI images of the node and the operator
+  - SHA256SUMS
+
+The archive and the images ship the Node.js that runs this command, so use one
+from nodejs.org. No container engine or registry is needed.
+
+Options:
+  --no-images  leave the images out
+  --any-node   ship this Node.js even if its major version is not ${SHIPPED_NODE}
+  -h, --help   show this help
+
+Examples:
+  $ npm run release
+  $ npm run release -- --no-images`;
+
+const root = join(import.meta.dirname, '../..');
 const output = join(root, 'release');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const suffix = `${version}-${process.platform}-${process.arch}`;
-const labels = {
-  'org.opencontainers.image.version': version,
-  'org.opencontainers.image.revision': findCommit(root, process.env.POTOROO_COMMIT),
-};
-const scratch = mkdtempSync(join(tmpdir(), 'potoroo-release-'));
 
 /** The path of a file to write. */
 function announce(name) {
@@ -41,7 +53,7 @@ function announce(name) {
 }
 
 /** Returns the directory that it has packed. */
-function writeArchive() {
+function writeArchive(scratch) {
   const name = `potoroo-${suffix}`;
   const file = announce(`${name}.tar.gz`);
   const installation = join(scratch, name);
@@ -52,7 +64,7 @@ function writeArchive() {
   return installation;
 }
 
-async function writeNodeImage(installation) {
+async function writeNodeImage(scratch, installation, labels) {
   const file = announce(`potoroo-${suffix}.oci.tar`);
   const files = join(scratch, 'node-image');
   cpSync(installation, join(files, 'potoroo'), { recursive: true, verbatimSymlinks: true });
@@ -68,7 +80,7 @@ async function writeNodeImage(installation) {
   });
 }
 
-async function writeOperatorImage() {
+async function writeOperatorImage(scratch, labels) {
   const file = announce(`potoroo-operator-${suffix}.oci.tar`);
   const files = join(scratch, 'operator-image');
   const options = { cwd: join(root, 'operator'), stdio: ['ignore', 2, 2] };
@@ -85,13 +97,17 @@ async function writeOperatorImage() {
   });
 }
 
-async function writeImages(installation) {
+async function writeImages(scratch, installation) {
   if (process.platform !== 'linux') return console.error('potoroo: the container images are built only on Linux');
-  await writeNodeImage(installation);
-  await writeOperatorImage();
+  const labels = {
+    'org.opencontainers.image.version': version,
+    'org.opencontainers.image.revision': findCommit(root, process.env.POTOROO_COMMIT),
+  };
+  await writeNodeImage(scratch, installation, labels);
+  await writeOperatorImage(scratch, labels);
 }
 
-function writeLibraryPackages() {
+function writeLibraryPackages(scratch) {
   for (const library of Object.keys(LIBRARIES)) {
     announce(`potoroo-${library}-${version}.tgz`);
     packLibrary(root, library, join(scratch, library), output);
@@ -105,15 +121,33 @@ async function writeChecksums() {
   writeFileSync(announce('SHA256SUMS'), lines.join(''));
 }
 
-// Other users must be able to read and run what is packed.
-process.umask(0o022);
-try {
+async function release(flags) {
+  if (Number.parseInt(process.versions.node, 10) !== SHIPPED_NODE && !flags['any-node']) {
+    throw new Error(
+      `a release ships the Node.js that builds it. Use Node.js ${SHIPPED_NODE}, or ship ${process.version} with: npm run release -- --any-node`,
+    );
+  }
+  if (!(await runNode(['scripts/prepare.mjs', 'product'])))
+    throw new Error('nothing was released, because the build failed');
+  // Other users must be able to read and run what is packed.
+  process.umask(0o022);
+  using scratch = mkdtempDisposableSync(join(tmpdir(), 'potoroo-release-'));
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output);
-  writeLibraryPackages();
-  const installation = writeArchive();
-  if (!process.argv.includes('--no-images')) await writeImages(installation);
+  writeLibraryPackages(scratch.path);
+  const installation = writeArchive(scratch.path);
+  if (!flags['no-images']) await writeImages(scratch.path, installation);
   await writeChecksums();
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
+}
+
+try {
+  const { values } = parseArgs({ options: OPTIONS });
+  if (values.help) console.log(USAGE);
+  else await release(values);
+} catch (error) {
+  const isUsage = error.code?.startsWith('ERR_PARSE_ARGS');
+  // The error of a program repeats its output, which has been printed.
+  const [reason] = error.message.split('\n');
+  console.error(`potoroo: ${reason}${isUsage ? '. For usage, run: npm run release -- --help' : ''}`);
+  process.exitCode = isUsage ? 2 : 1;
 }

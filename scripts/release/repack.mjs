@@ -6,7 +6,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { npmPack, stagePackage } from './stage-package.mjs';
 
 // It would upload the first tarball, which it holds in memory.
@@ -15,7 +14,7 @@ if (process.env.npm_command === 'publish') {
   process.exit(1);
 }
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
+const root = join(import.meta.dirname, '../..');
 const staging = mkdtempSync(join(tmpdir(), 'potoroo-package-'));
 try {
   stagePackage(root, staging);

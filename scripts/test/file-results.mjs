@@ -3,7 +3,7 @@
  */
 export default async function* reportFileResults(events) {
   for await (const { type, data } of events) {
-    if (type !== 'test:complete' || data.nesting > 0 || !/\.(test\.js|shared\.mjs)$/.test(data.name)) continue;
+    if (type !== 'test:complete' || data.nesting > 0 || !/\.(test\.ts|shared\.mjs)$/.test(data.name)) continue;
     const { duration_ms: ms, error } = data.details;
     yield `${JSON.stringify({ path: data.name, ms, hasFailed: error !== undefined })}\n`;
   }

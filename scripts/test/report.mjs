@@ -1,6 +1,5 @@
 /** The end of a run's output: the slowest files, and the commands that repeat the failures. */
 import { resolve } from 'node:path';
-import { compiledOf } from './select.mjs';
 
 const SLOWEST_FILES = 10;
 
@@ -9,7 +8,7 @@ const resultOf = (results, path) => results.find((result) => resolve(result.path
 /** @param results from file-results.mjs */
 export function printSlowest(files, results) {
   if (files.length < 2) return;
-  const times = files.map((file) => [resultOf(results, compiledOf(file))?.ms ?? 0, file]);
+  const times = files.map((file) => [resultOf(results, file)?.ms ?? 0, file]);
   console.log('\nSlowest files:');
   for (const [ms, file] of times.sort(([a], [b]) => b - a).slice(0, SLOWEST_FILES)) {
     console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${file}`);
@@ -19,7 +18,7 @@ export function printSlowest(files, results) {
 /** The arguments of each command that repeats a failure of this process. */
 function findFailures({ path, files }, results) {
   // A file has no result if its process ended first.
-  const failed = files.filter((file) => resultOf(results, compiledOf(file))?.hasFailed ?? true);
+  const failed = files.filter((file) => resultOf(results, file)?.hasFailed ?? true);
   // A process can also fail after its tests have passed, and then any of its files may be the cause.
   return failed.length === 0 && resultOf(results, path)?.hasFailed ? [files.join(' ')] : failed;
 }

@@ -1,5 +1,6 @@
 /** Chooses the test files of a run. A file is named by the path of its source, from the root. */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { DIRECTORIES } from '../sources.mjs';
 
 /**
  * The directories whose integration tests have a scenario of their own, and how many of their files run at once. A cluster
@@ -21,14 +22,16 @@ export function suiteOf(file) {
   return isIntegration(file) ? Object.keys(SUITES).find((directory) => file.startsWith(directory)) : undefined;
 }
 
-/** The path of the compiled file, from the root. */
-export const compiledOf = (file) => `dist/${file.replace(/\.ts$/, '.js')}`;
+/** Unit files run from the sources alone, unless they have the line `// @built: REASON`. */
+export const needsProduct = (file) => isIntegration(file) || /^\/\/ @built\b/m.test(readFileSync(file, 'utf8'));
 
-/** With this line, a file says that what it tests differs between versions of Node.js. */
-export const isForEveryNode = (file) => /^\/\/ @every-node\b/m.test(readFileSync(file, 'utf8'));
+export function listTestFiles() {
+  const patterns = DIRECTORIES.map((path) => (path.endsWith('.ts') ? path : `${path}/**/*.test.ts`));
+  return globSync(patterns, { exclude: (path) => path.endsWith('node_modules') }).sort();
+}
 
 export function isSelected(file, parts, integration) {
   if (integration && !isIntegration(file)) return false;
-  if (parts.length > 0) return parts.some((part) => file.includes(part) || compiledOf(file).includes(part));
+  if (parts.length > 0) return parts.some((part) => file.includes(part));
   return integration ? suiteOf(file) === undefined : !isIntegration(file);
 }

@@ -2,27 +2,38 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiledOf, isIntegration } from './select.mjs';
+import { isIntegration } from './select.mjs';
 
 /** With this line, a file that changes or measures its whole process asks for its own. */
 const OWN_PROCESS = /^\/\/ @own-process\b/m;
-const MODULE = /^(actors\/pocket\/[^/]+|(actors|test)\/[^/]+|[^/]+)/;
+const MODULE = /^(actors\/pocket\/[^/]+|test\/[^/]+\/[^/]+(?=\/)|(actors|test)\/[^/]+|[^/]+)/;
 
-/** A unit file joins the first group that matches. Apart from `runtime`, the groups take about equally long. */
-const GROUPS = Object.entries({
-  runtime: /^(runtime|test\/actor-contract)\//,
-  ledger: /^actors\/pocket\/(chain|persistence|utility)\//,
-  actors: /^actors\/pocket\/(?!consensus\/)/,
-  consensus: /^(actors\/(byron|pocket)|test)\//,
-  others: /^/,
-});
+const pocket = (...names) => names.map((name) => `actors/pocket/${name}`);
 
-const UNIT = { groupOf: (file) => GROUPS.find(([, pattern]) => pattern.test(file))[0], most: Infinity };
+/**
+ * A unit file joins the first group that has its directory, or else the group `others`. Apart from `runtime`, the groups
+ * take about equally long.
+ */
+export const GROUPS = {
+  runtime: ['runtime', 'test/contracts/actors'],
+  ledger: ['chain', ...pocket('persistence', 'utility'), 'test/simulators/ledger'],
+  relays: [...pocket('fisherman', 'gateway', 'ibc-relayer', 'miner', 'relay', 'servicer'), 'test/simulators/gateway'],
+  consensus: ['actors/pocket', 'test/simulators'],
+};
+
+/** These tests start many threads, which a changed flag slows down. */
+const THREADED = ['runtime', 'test/contracts/restarts'];
+/** These groups take longest, or wait longest, so they start first. */
+export const SLOW = [...THREADED, 'test/compatibility/upgrade', 'test/contracts/sql', 'test/crashes/read-sweep'];
+
+const isIn = (directories, path) => directories.some((directory) => `${path}/`.startsWith(`${directory}/`));
+
+const UNIT = {
+  groupOf: (file) => Object.keys(GROUPS).find((name) => isIn(GROUPS[name], file)) ?? 'others',
+  most: Infinity,
+};
 /** Fewer integration files share a process, so that all cores have work until the end. */
 const INTEGRATION = { groupOf: (file) => MODULE.exec(file)[0], most: 8 };
-
-/** These groups take longest, or wait longest, so they start first. */
-const SLOW = /^(runtime|test\/(read-sweep|restart-guarantees|sql|upgrade))\b/;
 
 /** V8's optimizer takes a fifth of a test's CPU time, and the test ends before inlining pays off. */
 const NO_INLINING = `import { setFlagsFromString } from 'node:v8';
@@ -33,12 +44,12 @@ setFlagsFromString('--no-turbo-inlining');
 function wrapperOf(files) {
   const suiteOf = (path) =>
     `await describe(${JSON.stringify(path)}, () => import(${JSON.stringify(pathToFileURL(path))}));\n`;
-  return `import { describe } from 'node:test';\n${files.map(compiledOf).map(suiteOf).join('')}`;
+  return `import { describe } from 'node:test';\n${files.map(suiteOf).join('')}`;
 }
 
 /** A process is the module that `node --test` starts, and the files that it runs. */
 export function ownProcess(file) {
-  return { path: compiledOf(file), files: [file] };
+  return { path: file, files: [file] };
 }
 
 /** Returns processes that run these files. Their modules are written into `directory`. */
@@ -50,14 +61,16 @@ export function shareProcesses(files, directory) {
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
   return [...groups].flatMap(([name, all]) => {
-    if (all.length === 1 && !SLOW.test(name)) return all.map(ownProcess);
+    if (all.length === 1 && !isIn(SLOW, name)) return all.map(ownProcess);
     const count = Math.max(1, Math.ceil(all.length / most));
     return Array.from({ length: count }, (_, part) => {
       const own = all.filter((_file, index) => index % count === part);
       // Node.js starts the processes in the order of their paths.
-      const path = join(directory, `${SLOW.test(name) ? '0-' : ''}${name.replaceAll('/', '-')}-${part + 1}.shared.mjs`);
-      // These tests start many threads, which a changed flag slows down.
-      writeFileSync(path, (/^(runtime|test\/restart-guarantees)\b/.test(name) ? '' : NO_INLINING) + wrapperOf(own));
+      const path = join(
+        directory,
+        `${isIn(SLOW, name) ? '0-' : ''}${name.replaceAll('/', '-')}-${part + 1}.shared.mjs`,
+      );
+      writeFileSync(path, (isIn(THREADED, name) ? '' : NO_INLINING) + wrapperOf(own));
       return { path, files: own };
     });
   });

@@ -1,15 +1,15 @@
-import type { CallOptions, ConnectionOptions, RequestOptions } from '#api/client/connection.ts';
+import type { ConnectionOptions, RequestOptions } from '#api/client/connection.ts';
 import { checkArgument } from '#api/client/errors.ts';
-import type { ResponseSchema } from '#api/routes/route.ts';
 import type { Trust } from '#chain/proofs/state-proof.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';
-import { findZeroHeight, refuseHeight } from './queries/options.ts';
+import { refuseHeight } from './queries/options.ts';
 import { QueryClient } from './queries/query-client.ts';
 import type { CommittedTransaction, DryRun } from './queries/types.ts';
 import type { RelayOptions, RelayRequest, RelayResponse } from './relay.ts';
 import type { Signer } from './signer.ts';
+import type { SignOptions } from './signing/online.ts';
 import type { CommitOptions, PendingTransaction, StoredTransaction } from './transactions/pending.ts';
 import type { PrepareOptions } from './transactions/prepare.ts';
 import type { ReadinessOptions } from './transactions/readiness.ts';
@@ -18,7 +18,7 @@ import type { VerifiedBalance, VerifiedDelegations, VerifiedReferendum, VerifyOp
 
 export type ClientOptions = ConnectionOptions;
 
-export interface SendOptions extends PrepareOptions, CommitOptions {}
+export interface SendOptions extends SignOptions, CommitOptions {}
 
 /** A bundler makes each of these a separate file, which a page loads only when it needs it. */
 const loadTransactions = () => import('./transactions/send.ts');
@@ -28,23 +28,6 @@ const loadRelays = () => import('./relay.ts');
 /** A client for one network. It holds no connection or timer between calls, so it needs no closing. */
 export class Client extends QueryClient {
   #hasOneNetwork = false;
-
-  /**
-   * Every query passes its options through here. Height 0 is right only while the genesis is the latest block, which the
-   * response shows.
-   */
-  override requestJson<T>(
-    path: string,
-    body: unknown,
-    schema: ResponseSchema<T>,
-    options: CallOptions = {},
-  ): Promise<T> {
-    const answer = super.requestJson(path, body, schema, options);
-    const name = findZeroHeight(options);
-    if (name === undefined) return answer;
-    const fix = "1 or more, or left out for the latest block. An account's genesis balance is its first balance change";
-    return answer.finally(() => checkArgument(this.observed.height === 0, name, fix));
-  }
 
   /** The network that transactions are signed for. */
   async networkId(options?: RequestOptions): Promise<string> {
@@ -63,12 +46,12 @@ export class Client extends QueryClient {
    * Executes a message on the latest state, without a key and without any effect. Check `resultCode`. `cost` is the
    * full cost in the next block. A committed transaction has `cost` too, and its `fee` is only the fixed part.
    * @param subject a message, which is prepared with these options, or a transaction, which is taken as it is
-   * @throws DRY_RUN_UNSUPPORTED, and the errors of `prepare`
+   * @throws DRY_RUN_UNSUPPORTED, NODE_SYNCING, TX_UNKNOWN_MESSAGE
    */
   async dryRun(subject: Message | UnsignedTransaction, options: PrepareOptions = {}): Promise<DryRun> {
     checkArgument(typeof subject === 'object' && subject !== null, 'the subject', 'a message or a transaction');
     refuseHeight(options);
-    const transaction = isMessage(subject) ? await this.prepare(subject, options) : subject;
+    const transaction = isMessage(subject) ? await this.#draft(subject, options) : subject;
     return (await loadTransactions()).dryRunTransaction(this, transaction, options);
   }
 
@@ -78,20 +61,24 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Signs a message, submits it and waits until it has succeeded. If it throws after signing, `data.hash` names the
+   * Reviews and signs a message, submits it and waits until it has succeeded. If it throws after signing, `data.hash` names the
    * transaction.
    * @throws TX_REFUSED if it was rejected or failed; TX_EXPIRED; TX_NOT_COMMITTED; the errors of `prepare` and
    * `signTransaction`
    */
   async send(signer: Signer, message: Message, options: SendOptions = {}): Promise<CommittedTransaction> {
-    await this.#checkSigningNetwork(options);
-    return (await loadTransactions()).sendTransaction(this, message, signer, options);
+    const { reviewForSigning, sendTransaction } = await this.#checkMessage(message, options);
+    return sendTransaction(this, message, signer, options, () => reviewForSigning(this, message, options));
   }
 
-  /** Signs a message and sends nothing. To pay exactly once, store the result before you pass it to `submit`. */
-  async sign(signer: Signer, message: Message, options: PrepareOptions = {}): Promise<StoredTransaction> {
-    await this.#checkSigningNetwork(options);
-    return (await loadTransactions()).signForStorage(this, message, signer, options);
+  /**
+   * Reviews and signs a message, and sends nothing. To pay exactly once, store the result before you pass it to `submit`.
+   * @throws the errors of `prepare` and `signTransaction`
+   */
+  async sign(signer: Signer, message: Message, options: SignOptions = {}): Promise<StoredTransaction> {
+    const { reviewForSigning, signForStorage } = await this.#checkMessage(message, options);
+    await reviewForSigning(this, message, options);
+    return signForStorage(this, message, signer, options);
   }
 
   /**
@@ -104,17 +91,15 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Makes the transaction for a message, ready to be signed here or elsewhere. It waits until the node is in sync, and
-   * adds the network ID, a random nonce and a last valid height.
-   * @throws NODE_SYNCING, TX_UNKNOWN_MESSAGE
+   * Makes the transaction for a message, ready to be signed here or elsewhere. It waits until the node is in sync,
+   * reviews the message, and adds the network ID, a random nonce and a last valid height.
+   * A message that would fail is refused only by `signTransaction`.
+   * @throws the code of a hazard, NODE_SYNCING, TX_UNKNOWN_MESSAGE
    */
-  async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
+  async prepare(message: Message, options: SignOptions = {}): Promise<UnsignedTransaction> {
     refuseHeight(options);
-    const { checkPrefixes, prepareTransaction } = await loadTransactions();
-    await this.#checkSigningNetwork(options);
-    await this.waitUntilReady(options);
-    await checkPrefixes(message, () => this.addressPrefix(options));
-    return prepareTransaction(this, message, options);
+    await (await this.#checkMessage(message, options)).reviewForPreparing(this, message, options);
+    return this.#draft(message, options);
   }
 
   /** Resolves once the node has stored the transaction. It is safe to repeat. @throws TX_REFUSED, TX_NOT_COMMITTED */
@@ -174,6 +159,23 @@ export class Client extends QueryClient {
   /** Sends one relay to a servicer of the session, and verifies the response. @throws RELAY_REFUSED, SESSION_* */
   async relay(signer: Signer, request: RelayRequest, options?: RelayOptions): Promise<RelayResponse> {
     return (await loadRelays()).sendRelay(this, signer, request, options);
+  }
+
+  /** `prepare` without the review. */
+  async #draft(message: Message, options: PrepareOptions): Promise<UnsignedTransaction> {
+    const { checkPrefixes, prepareTransaction } = await loadTransactions();
+    await this.#checkSigningNetwork(options);
+    await this.waitUntilReady(options);
+    await checkPrefixes(message, () => this.addressPrefix(options));
+    return prepareTransaction(this, message, options);
+  }
+
+  /** The checks before every review. Those that need no request come first. It returns the code that signs. */
+  async #checkMessage(message: Message, options: SignOptions): ReturnType<typeof loadTransactions> {
+    const transactions = await loadTransactions();
+    transactions.refuseUnspendable(message, options);
+    await this.#checkSigningNetwork(options);
+    return transactions;
   }
 
   /** The first network that a client signs for stands, so a URL that strays later does not stop its payments. */

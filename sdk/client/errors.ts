@@ -20,15 +20,16 @@ export const CLIENT_ERRORS = {
   RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',
 } as const;
 
-/** The hazards that have no other error. Commands refuse them, unless `--allow` names the code. */
+/** The hazards that have no other error. Commands refuse them, unless `--allow` names them. */
 export const HAZARD_ERRORS = {
   ADDRESS_UNSPENDABLE:
     "Nobody can spend from the address, or anybody can: it is a pool, a placeholder, a missing group, a published key, or written like Ethereum's.",
   ADDRESS_UNKNOWN:
     'The address is in hex, which has no checksum, and neither the key directory nor the chain knows it. Use its Bech32 form.',
-  ADDRESS_OF_VALIDATOR: "The recipient is someone else's validator key. Tokens that go there are not delegated.",
+  ADDRESS_OF_VALIDATOR:
+    "The recipient is someone else's validator key, which has a separate output address. Tokens that go there are not delegated.",
   OUTPUT_NOT_OWN:
-    'The stake would belong to an output address that is not the signer, one of your keys, or in `output_addresses`.',
+    'The stake would belong to an output address that is not the signer, one of your keys, in `output_addresses`, or typed in Bech32.',
   VALIDATOR_BY_NAME: 'The validator of a delegation was chosen by its name, which anyone can take. Give its address.',
   VALIDATOR_UNPROFITABLE: 'The validator of a delegation is paused, has stopped signing, or keeps all rewards.',
   VALIDATOR_COULD_HALT:
@@ -36,7 +37,8 @@ export const HAZARD_ERRORS = {
   DELEGATOR_STRANDED: 'The balance would be too small for the fees to undelegate and withdraw.',
   VOTE_WITHOUT_STAKE: 'The voter has undelegated everything, so the vote would pay its fee and count for nothing.',
   OWNER_CHANGE: 'The message replaces `acl_owner`. Only the new owner could undo that.',
-  PARAM_RISK: "The parameter's value weakens a guarantee of the network. The message says which.",
+  PARAM_RISK:
+    "The parameter's value weakens a guarantee of the network, or raises a price steeply. The message says which.",
   IBC_TRUST_BROKEN: 'Unstaking would become shorter while an IBC channel is open, so other chains could be deceived.',
   ACTIVATION_UNSUPPORTED:
     'The node lacks the protocol version or feature, which would activate within a day. Every such node would stop.',

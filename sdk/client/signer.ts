@@ -6,6 +6,7 @@ import type { HttpRequest } from '#chain/relays/relay.ts';
 import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
 import { type MnemonicOptions, seedOfMnemonic } from '#keys/mnemonic.ts';
 import { type Hex, toBytes } from './arguments.ts';
+import { markDerived, markOwn } from './known-addresses.ts';
 
 const KEY_BYTES = 32;
 
@@ -35,7 +36,7 @@ export interface LocalSigner extends Signer {
 export function addressOfKey(publicKey: Hex): string {
   const bytes = toBytes('publicKey', publicKey);
   checkArgument(bytes.length === KEY_BYTES, 'publicKey', `${KEY_BYTES} bytes`);
-  return toHex(addressOf(bytes));
+  return markDerived(toHex(addressOf(bytes)));
 }
 
 /**
@@ -51,7 +52,7 @@ export function signerFromKey(privateKey: Hex): LocalSigner {
   const seed = Uint8Array.from(bytes.subarray(0, KEY_BYTES));
   const publicKey = ed25519.getPublicKey(seed);
   checkArgument(toHex(publicKey).startsWith(toHex(bytes.subarray(KEY_BYTES))), 'privateKey', expected);
-  return { publicKey, address: addressOfKey(publicKey), sign: (message) => ed25519.sign(message, seed) };
+  return { publicKey, address: markOwn(addressOfKey(publicKey)), sign: (message) => ed25519.sign(message, seed) };
 }
 
 /** The key at m/44'/635'/index' of a BIP-39 mnemonic, as `potoroo keys recover` derives it. @throws MNEMONIC_INVALID */

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { signerFromMnemonic } from './signer.ts';
-import { healthJson, signer as key, message, scriptedNode } from './testing/scripted-node.ts';
-import { decodeTransaction, signTransaction } from './transactions/sign.ts';
+import { signTransaction } from './signing/offline.ts';
+import { healthJson, signer as key, message, payingNode } from './testing/scripted-node.ts';
+import { decodeTransaction } from './transactions/sign.ts';
 import { signerFromWallet, type Wallet } from './wallet.ts';
 
 const HEIGHT = 7n;
@@ -28,7 +29,7 @@ function walletWith(sign: (bytes: Uint8Array) => unknown, prompts: string[] = []
 function nodeWith(fields: object) {
   const state_size = { bytes: 1, max_bytes: 2, byte_price: '0' };
   const health = healthJson({ network_id: 'test', token: 'ACME', protocol_version: 6, state_size, ...fields });
-  return scriptedNode((path) => (path === '/v1/health' ? health : { height: Number(HEIGHT) }));
+  return payingNode((path) => (path === '/v1/health' ? health : { height: Number(HEIGHT) }));
 }
 
 test('a wallet signs the text, with minutes to read it, within the window', async () => {

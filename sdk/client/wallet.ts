@@ -2,6 +2,7 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { toHex } from '#chain/encoding/hex.ts';
 import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { markOwn } from './known-addresses.ts';
 import { addressOfKey, type Signer } from './signer.ts';
 
 const CHALLENGE_BYTES = 8;
@@ -74,7 +75,7 @@ export function untestedSigner(wallet: Wallet, account: WalletAccount): WalletSi
   const publicKey = Uint8Array.from(account.publicKey);
   return {
     publicKey,
-    address: addressOfKey(publicKey),
+    address: markOwn(addressOfKey(publicKey)),
     signsText: true,
     async sign(bytes, request) {
       if (request.kind === 'transaction' && request.transaction.signsText)

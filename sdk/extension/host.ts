@@ -8,7 +8,6 @@ import type { ExtensionStart } from '#nodes/extensions/extensions.ts';
 import type { Behaviour, Context } from '#runtime/actor/actor.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
 import type { Protocol } from '#runtime/messaging/protocol.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Client } from '../client/client.ts';
 import { checkFilter } from './filter.ts';
 import { Follower } from './follower.ts';

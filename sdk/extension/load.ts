@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import modules from 'node:module';
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { ExtensionContext } from './types.ts';
@@ -36,20 +36,9 @@ export async function loadExtension(path: string): Promise<Extension> {
 
 /** Makes this thread import `potoroo/…` from the node's own installation, which may be in no node_modules. */
 export function provideOwnPackage(): void {
-  const { registerHooks } = modules as { registerHooks?(hooks: object): void };
-  if (registerHooks) {
-    registerHooks({ resolve: createResolveHook(import.meta.url) });
-    return;
-  }
-  // In this one release, a worker that registers hooks hangs.
-  if (process.version === 'v22.2.0') return;
-  // Before Node.js 22.15, hooks run on another thread, and must be a module.
-  const source = `export const resolve = (${createResolveHook})(${JSON.stringify(import.meta.url)});`;
-  modules.register(`data:text/javascript,${encodeURIComponent(source)}`);
-}
-
-/** A package can import itself by name. This function is also used as source text, so it refers to nothing outside. */
-function createResolveHook(parentURL: string) {
-  return (specifier: string, context: object, next: (specifier: string, context: object) => unknown) =>
-    next(specifier, specifier.startsWith('potoroo/') ? { ...context, parentURL } : context);
+  // A package can import itself by name.
+  registerHooks({
+    resolve: (specifier, context, next) =>
+      next(specifier, specifier.startsWith('potoroo/') ? { ...context, parentURL: import.meta.url } : context),
+  });
 }

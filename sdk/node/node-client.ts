@@ -34,6 +34,10 @@ export class NodeClient extends QueryClient {
   close(): void {
     for (const agent of this.#agents) agent.destroy();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 /** A comma inside a query or a password separates nothing. */
@@ -47,12 +51,8 @@ export async function withClient<T>(
   use: (client: NodeClient) => Promise<T>,
   options?: ConnectionOptions,
 ): Promise<T> {
-  const client = new NodeClient(urls, options);
-  try {
-    return await use(client);
-  } finally {
-    client.close();
-  }
+  using client = new NodeClient(urls, options);
+  return await use(client);
 }
 
 export function transportOf(agentOf: (origin: string) => http.Agent | undefined): Transport {

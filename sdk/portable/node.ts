@@ -43,8 +43,6 @@ export function readFileSync(url: URL): never {
   throw new Error(`${url} was not fetched`);
 }
 export const fileURLToPath = String;
-export const isMainThread = false;
-export const setFlagsFromString = (): void => undefined;
 
 /** The light client never signs, and the client has its own signers. */
 function refuse(): never {

@@ -1,6 +1,7 @@
 /** `npm run test:e2e`: see --help, and docs/internals/testing.md. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { CACHE } from '#test/support/cache.ts';
 import { PUBLIC_DATA } from '#test/support/public-data.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
@@ -9,7 +10,7 @@ import { formatList, formatSummary, formatTime } from './report.ts';
 import { findMissing } from './requirements.ts';
 import { runTask } from './run-task.ts';
 import { SCENARIOS } from './scenarios.ts';
-import { hasPassed, type Machine, NOT_RUN, runJobs } from './schedule.ts';
+import { hasPassed, type Machine, NOT_RUN, type Result, runJobs } from './schedule.ts';
 
 const LOGS = join(CACHE, 'logs');
 const EXIT_USAGE = 2;
@@ -22,13 +23,22 @@ function printMissingData(): void {
     if (skip) console.log(`Tests were skipped, because ${skip}. See test/contracts/vectors/README.md.`);
 }
 
-async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetSeconds }: Options): Promise<number> {
+function reportFailure({ task, reason }: Result, log: string, directory: string | undefined): void {
+  const output = readFileSync(log, 'utf8').trimEnd();
+  console.log(output);
+  if (directory === undefined) return;
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, `${task.name}.log`), `${output}\nFailed: ${reason}\n`);
+}
+
+async function runAll(jobs: readonly Job[], options: Options): Promise<number> {
+  const { names, full, args, strict, budgetSeconds, failures } = options;
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
   const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
   const timeoutSeconds = full || args !== null ? LIMIT_SECONDS.full : LIMIT_SECONDS.short;
   // Two scenarios may run at once, and a strict run looks for skipped tests in their output.
-  const hasLogs = jobs.length > 1 || strict;
+  const hasLogs = jobs.length > 1 || strict || failures !== undefined;
   if (hasLogs) {
     mkdirSync(LOGS, { recursive: true });
     console.log(`Each scenario writes its output to ${LOGS}.`);
@@ -45,7 +55,7 @@ async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetS
         task.name,
         `${result.outcome} after ${formatTime(result.seconds)}, with ${result.cpuSeconds.toFixed(0)} CPU seconds`,
       );
-      if (log !== null && result.outcome === 'failed') console.log(readFileSync(log, 'utf8').trimEnd());
+      if (log !== null && result.outcome === 'failed') reportFailure(result, log, failures);
       return result;
     },
   };
@@ -61,6 +71,8 @@ async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetS
 
 // `.ci/install-programs --all` installs programs there.
 process.env.PATH = [process.env.PATH, join(CACHE, 'programs', 'bin')].join(delimiter);
+// Without it, each process and thread would strip the types of its modules again.
+process.env.NODE_COMPILE_CACHE ??= temporaryDirectory();
 try {
   const options = parseOptions(process.argv.slice(2));
   const jobs = planJobs(SCENARIOS, options);

@@ -7,6 +7,8 @@ export interface Options {
   readonly full: boolean;
   readonly strict: boolean;
   readonly budgetSeconds: number;
+  /** A directory for the logs of the scenarios that fail. */
+  readonly failures?: string;
   readonly list: boolean;
   readonly help: boolean;
 }
@@ -23,6 +25,7 @@ Options:
   --full             Use the full sizes, and add the repetitions that precede a release. That takes hours
   --strict           Fail if a scenario is left out, or it or one of its tests lacks a program
   --budget SECONDS   Start no scenario after this time, except those that run test files
+  --failures DIR     Also write the log of each failed scenario to this directory
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text
 
@@ -48,7 +51,7 @@ export function parseOptions(argv: readonly string[]): Options {
 function parse(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const;
   const text = { type: 'string' } as const;
-  const options = { list: flag, full: flag, strict: flag, budget: text };
+  const options = { list: flag, full: flag, strict: flag, budget: text, failures: text };
   try {
     return parseArgs({
       args: [...args],

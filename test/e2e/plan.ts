@@ -42,7 +42,7 @@ function select(table: readonly Scenario[], { names, full, list }: Options): Sce
 }
 
 function buildOf({ commit }: Release): Task {
-  return preparation(commit, 'dist/test/e2e/releases.js', 'buildRelease', commit);
+  return preparation(commit, 'test/e2e/releases.ts', 'buildRelease', commit);
 }
 
 function quote(word: string): string {

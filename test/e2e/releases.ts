@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { CACHE, cached } from '#test/support/cache.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 
 /** The highest protocol version of the latest release. */
@@ -14,7 +13,7 @@ const keyOf = (commit: string): string => join('releases', commit);
 export const checkoutOf = (commit: string): string => join(CACHE, keyOf(commit));
 
 function run(cwd: string, program: string, ...args: string[]): void {
-  execFileSync(program, args, { cwd, env: withExtraCertificates(), stdio: 'inherit' });
+  execFileSync(program, args, { cwd, stdio: 'inherit' });
 }
 
 /** Installs and builds an earlier commit in the cache, unless that has been done. */

@@ -1,7 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CACHE } from '#test/support/cache.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { findChromium, findProgram } from '#test/support/programs.ts';
 import { hasCommit } from './git.ts';
@@ -32,11 +30,6 @@ export function goFor(directory: string): Requirement {
     return status === 0 ? null : `the version of Go that ${directory}/go.mod names`;
   };
 }
-
-/** `.ci/install-programs` puts the oldest supported Node.js there. */
-export const OLDEST_NODE = join(CACHE, 'node', 'oldest', 'bin');
-
-export const oldestNode: Requirement = () => (existsSync(OLDEST_NODE) ? null : 'the oldest supported Node.js');
 
 export const linux: Requirement = () => (process.platform === 'linux' ? null : 'Linux');
 

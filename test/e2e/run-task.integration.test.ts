@@ -63,7 +63,7 @@ describe('a task', { concurrency: true }, () => {
 
   it('passes if a test lacks only public data', async () => {
     const script = `process.env = {};
-      import('./dist/test/support/public-data.js').then(({ PUBLIC_DATA }) => {
+      import('./test/support/public-data.ts').then(({ PUBLIC_DATA }) => {
         for (const { skip } of Object.values(PUBLIC_DATA)) require('node:test').it('a', { skip }, () => {});
       })`;
     const { exit, output } = start(script);

@@ -1,7 +1,5 @@
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { withoutExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { ProcessTree } from './process-tree.ts';
 import type { Task } from './scenario.ts';
@@ -26,11 +24,8 @@ export async function runTask(task: Task, options: RunOptions): Promise<Result> 
   const { timeoutSeconds, log, interrupt, graceMs = GRACE_MS } = options;
   const startMs = performance.now();
   const output = log === null ? 'inherit' : openSync(log, 'w');
-  const { nodeDirectory } = task;
-  const PATH = nodeDirectory && [nodeDirectory, process.env.PATH].join(delimiter);
-  const tree = new ProcessTree([nodeDirectory ? join(nodeDirectory, 'node') : process.execPath, ...task.command], {
+  const tree = new ProcessTree([process.execPath, ...task.command], {
     cwd: ROOT,
-    env: { ...withoutExtraCertificates(), ...(PATH && { PATH }) },
     stdio: ['ignore', output, output],
   });
   if (task.isBackground) tree.lowerPriority();

@@ -19,13 +19,11 @@ export interface Task {
   readonly command: readonly string[];
   /** It has no deadline of its own, so it runs beside the lanes, at a low priority, in the time that they leave. */
   readonly isBackground?: true;
-  /** The directory of the Node.js that runs it and its children, if that is not the runner's. */
-  readonly nodeDirectory?: string;
 }
 
-/** A download or a build, by a function that a compiled module exports. It is quick if its result is cached. */
+/** A download or a build, by a function that a module exports. It is quick if its result is cached. */
 export function preparation(name: string, module: string, exported: string, ...args: string[]): Task {
-  return { name: `prepare-${name}`, command: ['dist/test/e2e/call.js', module, exported, ...args], isBackground: true };
+  return { name: `prepare-${name}`, command: ['test/e2e/call.ts', module, exported, ...args], isBackground: true };
 }
 
 export interface Scenario extends Task {

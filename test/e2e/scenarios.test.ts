@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '#test/support/pages.ts';
@@ -8,7 +8,7 @@ import { SCENARIOS } from './scenarios.ts';
 /** About half an hour on the two EPYC cores on which the table was measured. */
 const BUDGET_CPU_SECONDS = 3_000;
 
-const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.m?js$/.test(word));
+const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.(mjs|ts)$/.test(word));
 
 test('names are unique', () => {
   assert.equal(new Set(SCENARIOS.map(({ name }) => name)).size, SCENARIOS.length);
@@ -28,9 +28,7 @@ test('every preparation calls a function that exists, and has a name of its own'
 });
 
 test('every main.ts in test/ has a row', () => {
-  const mains = readdirSync(join(ROOT, 'dist', 'test'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('/main.js') && path !== 'e2e/main.js')
-    .map((path) => `dist/test/${path}`);
+  const mains = globSync('test/**/main.ts', { cwd: ROOT, exclude: ['test/e2e/**', '**/node_modules/**'] });
   assert.ok(mains.length > 0);
   const unlisted = mains.filter((path) => !programs.includes(path));
   assert.deepEqual(unlisted, []);

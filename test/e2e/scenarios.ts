@@ -1,17 +1,7 @@
 /** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
 import { PUBLIC_DATA } from '#test/support/public-data.ts';
-import {
-  chromium,
-  goFor,
-  linux,
-  mountNamespace,
-  OLDEST_NODE,
-  oldestNode,
-  programs,
-  python,
-  valkey,
-} from './requirements.ts';
+import { chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
 import { preparation, type Release, type Scenario } from './scenario.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
@@ -22,8 +12,10 @@ const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** The last release that lacks the latest protocol version, and so must stop at the switch to it. */
 const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
 const RELEASE_0_9: Release = { commit: '2ed9500c' };
+/** The last release whose `gateway local` ran a private chain. */
+const RELEASE_1_0: Release = { commit: '1d845781' };
 /** Its programs must keep working, and benchmarks compare with it. */
-export const LATEST_RELEASE: Release = { commit: '1d845781' };
+export const LATEST_RELEASE: Release = { commit: '057235f0a' };
 const RECENT_PROGRAMS = ['--previous', PREVIOUS_VERSION_RELEASE, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
@@ -38,13 +30,12 @@ function newSeeds(count: number): string[] {
 
 const ETHEREUM_CLIENTS = preparation(
   'ethereum-clients',
-  'dist/test/scenarios/relays/clients.js',
+  'test/scenarios/relays/clients.ts',
   'installJavaScriptClients',
 );
 const ibcGo = (program: string) =>
-  preparation(program, 'dist/test/scenarios/ibc/cosmos/programs.js', 'buildProgram', program);
-const byronPeer = (name: string, build: string) =>
-  preparation(name, 'dist/test/scenarios/byron-peers/programs.js', build);
+  preparation(program, 'test/scenarios/ibc/cosmos/programs.ts', 'buildProgram', program);
+const byronPeer = (name: string, build: string) => preparation(name, 'test/scenarios/byron-peers/programs.ts', build);
 
 export const SCENARIOS: readonly Scenario[] = [
   {
@@ -67,23 +58,15 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 110,
   },
   {
-    name: 'oldest-node',
-    summary: 'On the oldest supported Node.js, the integration files of behaviour that differs between versions',
-    command: ['scripts/test.mjs', '--every-node'],
-    cpuSeconds: 170,
-    nodeDirectory: OLDEST_NODE,
-    needs: [oldestNode],
-  },
-  {
     name: 'manual',
     summary: 'The commands of the README and the manual, on the built product with its defaults',
-    command: ['dist/test/scenarios/manual/main.js'],
+    command: ['test/scenarios/manual/main.ts'],
     cpuSeconds: 115,
   },
   {
     name: 'bench',
     summary: 'The guide of `potoroo bench`, with frozen nodes, shards and a killed run, against SQL',
-    command: ['dist/test/scenarios/bench/main.js'],
+    command: ['test/scenarios/bench/main.ts'],
     cpuSeconds: 170,
     needs: [chromium],
     isFullOnly: true,
@@ -91,7 +74,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'standby',
     summary: 'The guide to upgrades without downtime, and failures of the active node, under load',
-    command: ['dist/test/scenarios/standby/main.js'],
+    command: ['test/scenarios/standby/main.ts'],
     cpuSeconds: 70,
     short: ['--size', 'short'],
     full: ['--size', 'full'],
@@ -100,7 +83,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'generations',
     summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
-    command: ['dist/test/scenarios/node-turnover/main.js'],
+    command: ['test/scenarios/node-turnover/main.ts'],
     cpuSeconds: 55,
     short: ['--size', 'short'],
     full: ['--size', 'full', '--released', LATEST_RELEASE],
@@ -108,7 +91,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'page',
     summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
-    command: ['--test-reporter=spec', 'dist/test/scenarios/page/main.js'],
+    command: ['--test-reporter=spec', 'test/scenarios/page/main.ts'],
     cpuSeconds: 150,
     short: ['--short'],
     full: [],
@@ -117,15 +100,15 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'wallet',
     summary: "A holder pays, delegates, votes and leaves in Chromium, with MetaMask's signer and a renamed token",
-    command: ['--test-reporter=spec', 'dist/test/scenarios/wallet/main.js'],
+    command: ['--test-reporter=spec', 'test/scenarios/wallet/main.ts'],
     cpuSeconds: 60,
     needs: [chromium],
-    prepare: [preparation('metamask', 'dist/test/scenarios/wallet/snap.js', 'installMetaMask')],
+    prepare: [preparation('metamask', 'test/scenarios/wallet/snap.ts', 'installMetaMask')],
   },
   {
     name: 'payments',
     summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
-    command: ['dist/test/crashes/payments/main.js'],
+    command: ['test/crashes/payments/main.ts'],
     cpuSeconds: 27,
     short: ['--payments', '120', ...FIXED_SEED],
     full: ['--payments', '600'],
@@ -134,7 +117,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'model',
     summary: 'Spin searches every state of the voting rules, and finds a fork when a rule is broken',
-    command: ['--test-reporter=spec', 'dist/test/simulators/voting-model/main.js'],
+    command: ['--test-reporter=spec', 'test/simulators/voting-model/main.ts'],
     cpuSeconds: 18,
     needs: [programs('spin', 'gcc')],
   },
@@ -153,7 +136,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'simulation',
     summary: 'The consensus core with 4 to 10 validators, under simulated faults',
-    command: ['dist/test/simulators/consensus/run.js', '--nodes', '4..10'],
+    command: ['test/simulators/consensus/run.ts', '--nodes', '4..10'],
     cpuSeconds: 18,
     short: ['--seeds', '1..100'],
     full: newSeeds(10_000),
@@ -162,7 +145,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'topologies',
     summary: 'Up to 100 simulated validators with sentries and full nodes, within bounds on recovery and traffic',
-    command: ['dist/test/simulators/consensus/run.js', '--topology'],
+    command: ['test/simulators/consensus/run.ts', '--topology'],
     cpuSeconds: 12,
     short: ['--seeds', '1..30'],
     full: newSeeds(1_000),
@@ -171,7 +154,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ledger-simulation',
     summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
-    command: ['dist/test/simulators/ledger/run.js'],
+    command: ['test/simulators/ledger/run.ts'],
     cpuSeconds: 25,
     short: ['--seeds', '1..91', '--jobs', '1'],
     full: newSeeds(1_000),
@@ -180,7 +163,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'gateway-simulation',
     summary: 'Gateways keep their guarantees in front of simulated backends that lag, reorganize and fail',
-    command: ['dist/test/simulators/gateway/run.js'],
+    command: ['test/simulators/gateway/run.ts'],
     cpuSeconds: 14,
     short: ['--seeds', '1..200', '--strict', '--jobs', '1'],
     full: ['--seeds', '1..2000', '--strict'],
@@ -189,7 +172,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'raintree',
     summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
-    command: ['--expose-gc', 'dist/test/simulators/raintree/main.js'],
+    command: ['--expose-gc', 'test/simulators/raintree/main.ts'],
     cpuSeconds: 12,
     short: ['sockets', 'floods'],
     full: ['targets', 'sockets', 'floods'],
@@ -199,14 +182,14 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'storm',
     summary: 'Nodes and databases are killed, rolled back and pruned under load, on embedded and external servers',
-    command: ['dist/test/crashes/random-kills/main.js'],
+    command: ['test/crashes/random-kills/main.ts'],
     cpuSeconds: 50,
     full: ['--blows', '200'],
   },
   {
     name: 'sweep',
     summary: 'A validator is killed at each step of signing, and never double-signs',
-    command: ['dist/test/crashes/kill-sweep/main.js'],
+    command: ['test/crashes/kill-sweep/main.ts'],
     cpuSeconds: 31,
     short: ['--short'],
     full: [],
@@ -214,14 +197,14 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'sweep-version-5',
     summary: 'The same sweep with three phases in round 0, as on a network that has not moved to version 6',
-    command: ['dist/test/crashes/kill-sweep/main.js', '--protocol-version', '5', '--points', '40'],
+    command: ['test/crashes/kill-sweep/main.ts', '--protocol-version', '5', '--points', '40'],
     cpuSeconds: 140,
     isFullOnly: true,
   },
   {
     name: 'sweep-storage',
     summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
-    command: ['dist/test/crashes/kill-sweep/main.js', '--storage'],
+    command: ['test/crashes/kill-sweep/main.ts', '--storage'],
     cpuSeconds: 29,
     short: ['--short'],
     full: ['--points', '30'],
@@ -229,13 +212,13 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'sweep-broken',
     summary: 'The sweep catches a validator whose disk ignores fsync',
-    command: ['dist/test/crashes/kill-sweep/main.js', '--broken'],
+    command: ['test/crashes/kill-sweep/main.ts', '--broken'],
     cpuSeconds: 10,
   },
   {
     name: 'full-disk',
     summary: 'A node stops before its disk is full, is pruned on a full one, and resumes',
-    command: ['dist/test/crashes/full-disk/main.js'],
+    command: ['test/crashes/full-disk/main.ts'],
     cpuSeconds: 23,
     needs: [mountNamespace],
   },
@@ -243,7 +226,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'relays',
     summary: 'Real clients use a gateway, and servicers are paid: crashes, cheats, mining, a fisherman, Valkey',
-    command: ['dist/test/scenarios/relays/main.js'],
+    command: ['test/scenarios/relays/main.ts'],
     cpuSeconds: 165,
     short: [
       '--sessions',
@@ -257,17 +240,17 @@ export const SCENARIOS: readonly Scenario[] = [
       '--check-ms',
       '200',
       '--release',
-      LATEST_RELEASE,
+      RELEASE_1_0,
       ...FIXED_SEED,
     ],
-    full: ['--cluster', '--release', LATEST_RELEASE],
+    full: ['--cluster', '--release', RELEASE_1_0],
     needs: [python, valkey],
-    prepare: [ETHEREUM_CLIENTS, preparation('web3-py', 'dist/test/scenarios/relays/clients.js', 'installPythonClient')],
+    prepare: [ETHEREUM_CLIENTS, preparation('web3-py', 'test/scenarios/relays/clients.ts', 'installPythonClient')],
   },
   {
     name: 'reorganizations',
     summary: 'viem and ethers get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
-    command: ['dist/test/scenarios/relays/reorganizations.js'],
+    command: ['test/scenarios/relays/reorganizations.ts'],
     cpuSeconds: 13,
     full: ['--steps', '300'],
     prepare: [ETHEREUM_CLIENTS],
@@ -275,7 +258,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc-transfers',
     summary: 'Checkpoints and transfers between two networks through crashes, and the restart of one from its state',
-    command: ['dist/test/scenarios/ibc/transfers/main.js'],
+    command: ['test/scenarios/ibc/transfers/main.ts'],
     cpuSeconds: 150,
     short: ['--transfers', '50', ...FIXED_SEED],
     full: ['--split'],
@@ -283,7 +266,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc',
     summary: 'A renamed token travels to and from ibc-go through faulty endpoints, and an expired client is recovered',
-    command: ['dist/test/scenarios/ibc/cosmos/main.js'],
+    command: ['test/scenarios/ibc/cosmos/main.ts'],
     cpuSeconds: 94,
     short: [
       'proofs',
@@ -300,22 +283,22 @@ export const SCENARIOS: readonly Scenario[] = [
     ],
     full: [],
     needs: [programs('go')],
-    prepare: [ibcGo('ics23check'), ibcGo('chain10')],
+    prepare: [ibcGo('ics23check'), ibcGo('chain11')],
   },
   {
     name: 'ibc-upgrade',
     summary: 'Channels to ibc-go that an earlier release has opened survive the next protocol version',
-    command: ['dist/test/scenarios/ibc/cosmos/main.js'],
+    command: ['test/scenarios/ibc/cosmos/main.ts'],
     cpuSeconds: 29,
     short: ['transfers', '--released', PREVIOUS_VERSION_RELEASE],
     needs: [programs('go')],
-    prepare: [ibcGo('ics23check'), ibcGo('chain10')],
+    prepare: [ibcGo('ics23check'), ibcGo('chain11')],
   },
 
   {
     name: 'byron-crashes',
     summary: 'Byron leaders are killed while they make blocks, and take their turns again',
-    command: ['dist/test/crashes/random-kills/byron/main.js', 'blows'],
+    command: ['test/crashes/random-kills/byron/main.ts', 'blows'],
     cpuSeconds: 14,
     short: ['--blows', '5', ...FIXED_SEED],
     full: [],
@@ -323,7 +306,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-sync',
     summary: 'A Byron node is killed while it syncs',
-    command: ['dist/test/crashes/random-kills/byron/main.js', 'sync'],
+    command: ['test/crashes/random-kills/byron/main.ts', 'sync'],
     cpuSeconds: 22,
     short: ['--blows', '5', ...FIXED_SEED],
     full: [],
@@ -332,7 +315,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-schedule',
     summary: 'Byron leaders miss almost none of their slots, while one is down for an epoch',
-    command: ['dist/test/crashes/random-kills/byron/main.js', 'turns'],
+    command: ['test/crashes/random-kills/byron/main.ts', 'turns'],
     cpuSeconds: 23,
     short: ['--slots', '300'],
     full: ['--nodes', '7'],
@@ -342,7 +325,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'peers',
     summary: 'A Byron node with programs built on gouroboros and pallas',
-    command: ['dist/test/scenarios/byron-peers/run.js'],
+    command: ['test/scenarios/byron-peers/run.ts'],
     cpuSeconds: 2,
     needs: [goFor('test/scenarios/byron-peers/gouroboros'), programs('cargo')],
     prepare: [byronPeer('gouroboros', 'buildGouroboros'), byronPeer('pallas', 'buildPallas')],
@@ -351,7 +334,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'peers-legacy',
     summary: 'The Byron proxy with the legacy transport of python-cardano',
-    command: ['dist/test/scenarios/byron-peers/legacy.js'],
+    command: ['test/scenarios/byron-peers/legacy.ts'],
     cpuSeconds: 16,
     needs: [python, programs('cc')],
     data: PUBLIC_DATA.byron,
@@ -362,7 +345,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'kubernetes',
     summary: 'The Helm chart and the operator on a real control plane',
-    command: ['dist/test/scenarios/kubernetes/main.js'],
+    command: ['test/scenarios/kubernetes/main.ts'],
     cpuSeconds: 142,
     full: ['--long', '--released', RELEASE_0_5],
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
@@ -370,7 +353,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'release',
     summary: 'The archive and both packages rehearse, launch and use a network. The full size adds images and Git URLs',
-    command: ['dist/test/scenarios/release/main.js'],
+    command: ['test/scenarios/release/main.ts'],
     cpuSeconds: 175,
     full: ['--images', '--git'],
     needs: [chromium, programs('shasum')],
@@ -378,7 +361,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'upgrade',
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
-    command: ['dist/test/compatibility/upgrade/main.js'],
+    command: ['test/compatibility/upgrade/main.ts'],
     cpuSeconds: 114,
     short: [PREVIOUS_VERSION_RELEASE, ...RECENT_PROGRAMS],
     full: [RELEASE_0_1, ...RECENT_PROGRAMS],
@@ -386,15 +369,15 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'upgrade-homes',
     summary: 'The homes of the releases that no other scenario upgrades open, and their chains go on',
-    command: ['dist/test/compatibility/upgrade/stored-homes.js'],
-    cpuSeconds: 120,
-    short: [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_9],
+    command: ['test/compatibility/upgrade/stored-homes.ts'],
+    cpuSeconds: 150,
+    short: [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_9, RELEASE_1_0],
     isFullOnly: true,
   },
   {
     name: 'upgrade-latest',
-    summary: 'A network of the last release gets this build node by node, and keeps its signer, extension and gateway',
-    command: ['dist/test/compatibility/upgrade/latest-network.js'],
+    summary: 'A network of the last release gets this build node by node, and keeps its signer, extension and relays',
+    command: ['test/compatibility/upgrade/latest-network.ts'],
     cpuSeconds: 76,
     short: [LATEST_RELEASE],
     isFullOnly: true,
@@ -403,7 +386,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'compatibility',
     summary:
       "The last release's tests, examples, recipes, defaults and bursts hold, but for the steps of the changelog",
-    command: ['dist/test/compatibility/programs/main.js'],
+    command: ['test/compatibility/programs/main.ts'],
     cpuSeconds: 147,
     short: [LATEST_RELEASE],
     full: [LATEST_RELEASE, '--full'],
@@ -412,7 +395,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'go-client',
     summary: 'A generated Go client compiles, and decodes the responses of this and a later release',
-    command: ['dist/test/contracts/api/go-client/main.js'],
+    command: ['test/contracts/api/go-client/main.ts'],
     cpuSeconds: 21,
     isFullOnly: true,
     needs: [python, programs('java', 'go')],

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 
 /** The command that users run. */
-export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
+export const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 /** The same command with all actors on its main thread. It is cheaper, but an actor cannot be killed or blocked alone. */
 export const ONE_THREAD_BIN = bundledProgram('main');
 
@@ -18,7 +18,7 @@ const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 /** The path of a program that scripts/build/one-thread.mjs bundles. */
 export function bundledProgram(name: 'main' | 'restorer' | 'run-localnet' | 'stand-in-node'): string {
-  return fileURLToPath(new URL(`../../one-thread/${name}.js`, import.meta.url));
+  return fileURLToPath(new URL(`../../dist/one-thread/${name}.js`, import.meta.url));
 }
 
 export type Poll<T> = () => T | false | undefined | Promise<T | false | undefined>;

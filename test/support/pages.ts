@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { listDirectory } from '#runtime/util/list-directory.ts';
 import { outputOf } from './command.ts';
 
-/** The checkout, from dist/test/support. */
-export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+/** The checkout. */
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** A block waits for a few transactions, on a busy machine. */
 const PASTE_LIMIT_MS = 300_000;

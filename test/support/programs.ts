@@ -15,11 +15,12 @@ export function findChromium(): string | undefined {
   return findProgram('chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable');
 }
 
-/** Builds a Go program into the cache, and returns its path. Debug information would only slow the build. */
+/** Builds a Go program into the cache, and returns its path. Debug information and C code would only slow the build. */
 export function buildGo(name: string, module: string, ...args: string[]): string {
   const flags = ['-mod=readonly', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
   const directory = cached(`${name}-${digestOf(module)}`, (into) => {
-    execFileSync('go', ['build', ...flags, '-o', join(into, name), ...args], { cwd: module, stdio: 'inherit' });
+    const env = { ...process.env, CGO_ENABLED: '0' };
+    execFileSync('go', ['build', ...flags, '-o', join(into, name), ...args], { cwd: module, env, stdio: 'inherit' });
   });
   return join(directory, name);
 }

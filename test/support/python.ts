@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { cached, digestOf } from './cache.ts';
-import { withExtraCertificates } from './environment.ts';
 
 const PYTHON = join('bin', 'python');
 
@@ -11,7 +10,7 @@ export function installPython(name: string, requirements: string): string {
   const version = /\d+\.\d+/.exec(execFileSync('python3', ['--version'], { encoding: 'utf8' }))![0];
   const environment = cached(`${name}${version}-${digestOf(requirements)}`, (cwd) => {
     const run = (program: string, ...parameters: string[]) =>
-      execFileSync(program, parameters, { cwd, env: withExtraCertificates(), stdio: ['ignore', 2, 2] });
+      execFileSync(program, parameters, { cwd, stdio: ['ignore', 2, 2] });
     run('python3', '-m', 'venv', '.');
     run(join(cwd, PYTHON), '-m', 'pip', 'install', '--quiet', '--requirement', requirements);
   });

@@ -1,20 +1,27 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { databaseConfigSchema } from '#actors/pocket/persistence/config.ts';
 import { prune } from '#actors/pocket/persistence/io/pruning/prune.ts';
 import { checkChain } from '#actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '#actors/pocket/persistence/io/repair/rollback.ts';
-import type { Tip } from '#actors/pocket/persistence/protocol.ts';
+import type { PersistenceProtocol, Tip } from '#actors/pocket/persistence/protocol.ts';
 import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
 import { silent, startActor, type TestActor } from '#actors/pocket/persistence/testing/harness.ts';
 import { type UtilityStart, utilityConfigSchema } from '#actors/pocket/utility/config.ts';
 import utility from '#actors/pocket/utility/index.ts';
-import type { DryRunReply, Refusal, UtilityProtocol } from '#actors/pocket/utility/protocol.ts';
+import {
+  type DeliveryStatus,
+  type DryRunReply,
+  type SubmitResult,
+  submitResults,
+  type UtilityProtocol,
+} from '#actors/pocket/utility/protocol.ts';
 import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { firstBeaconHeight } from '#chain/activation/activation.ts';
 import { proveBeacon } from '#chain/blocks/beacon.ts';
+import { decodeBlock } from '#chain/blocks/block.ts';
 import { splitBlock, splitBody } from '#chain/blocks/body.ts';
 import { encodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
@@ -23,79 +30,137 @@ import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
 import type { Behaviour, Envelope, Peer } from '#runtime/actor/actor.ts';
 import { systemClock } from '#runtime/clock.ts';
+import { type Frame, FrameCodec } from '#runtime/messaging/wire.ts';
 import { testContext } from '#runtime/testing/context.ts';
 import { until } from './command.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
 const SUBMISSION_TRANSACTIONS = 1_000;
+const TIMEOUT_MS = 30_000;
 
-type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & { genesis: string };
+const codec = new FrameCodec();
 
-/** The real utility and persistence actors on a real database, without threads or a network. */
+type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & {
+  genesis: string;
+  /** The `utility` section of the configuration. */
+  utility?: object | undefined;
+  /** Without it, a later ledger on the same database starts with an empty mempool. */
+  journalFile?: string;
+};
+
+/**
+ * The real utility and persistence actors on a real database, without threads or a network. Their messages to each
+ * other pass through the real codec.
+ */
 export class RealLedger {
+  /** False drops `committed` events, as if they were still on their way. */
+  deliversEvents = true;
+  /** The validators that the next certificates lack. */
+  absent: readonly { readonly address: Uint8Array }[] = [];
+  /** The types of the one-way messages that utility has sent, such as `gossip`. */
+  readonly told: string[] = [];
   readonly persistence: TestActor;
-  readonly #utility: Behaviour<UtilityProtocol>;
+  /** Utility's handle of persistence. */
+  readonly peer: Peer<PersistenceProtocol>;
+  readonly #directory = mkdtempSync(join(tmpdir(), 'potoroo-journal-'));
   readonly #start: UtilityStart;
+  #utility!: Behaviour<UtilityProtocol>;
 
-  private constructor(persistence: TestActor, behaviour: Behaviour<UtilityProtocol>, start: UtilityStart) {
-    this.#start = start;
+  private constructor(persistence: TestActor, options: StartOptions) {
     this.persistence = persistence;
-    this.#utility = behaviour;
+    const asks = persistence.packed as unknown as Record<string, (body: unknown) => Promise<unknown>>;
+    this.peer = {
+      ready: true,
+      tell: (type: string) => this.told.push(type) > 0,
+      ask: async (type: string, body: unknown) => overWire(await asks[type]!(overWire(body))),
+    } as unknown as Peer<PersistenceProtocol>;
+    this.#start = {
+      journalFile: options.journalFile ?? join(this.#directory, 'journal'),
+      utility: utilityConfigSchema.parse({ verify_threads: 0, ...options.utility }),
+      genesis: parseGenesis(options.genesis),
+      relaysFrom: options.relaysFrom ?? null,
+      upgradeV2: options.upgradeV2,
+      skipUpgrades: options.skipUpgrades,
+    };
   }
 
   static async start(url: string, options: StartOptions): Promise<RealLedger> {
-    const { genesis, relaysFrom = null, upgradeV2, skipUpgrades } = options;
-    const persistence = await startActor(url, options);
-    const asks = persistence.packed as unknown as Record<string, (body: unknown) => Promise<unknown>>;
-    const peer = { tell: () => true, ask: (name: string, body: unknown) => asks[name]!(body), ready: true };
-    const config: UtilityStart = {
-      journalFile: join(mkdtempSync(join(tmpdir(), 'potoroo-journal-')), 'journal'),
-      utility: utilityConfigSchema.parse({ verify_threads: 0, max_proposed_transactions: 10_000 }),
-      genesis: parseGenesis(genesis),
-      relaysFrom,
-      upgradeV2,
-      skipUpgrades,
+    let deliver: ((event: object) => void) | undefined;
+    const onCommitted = (event: object): void => {
+      options.onCommitted?.(event);
+      deliver?.(event);
     };
-    const behaviour = await utility.start({
-      ...testContext('utility', config),
-      peer: () => peer as unknown as Peer<never>,
-    });
-    await behaviour.ready?.();
-    return new RealLedger(persistence, behaviour, config);
+    const ledger = new RealLedger(await startActor(url, { timeoutMs: TIMEOUT_MS, ...options, onCommitted }), options);
+    const peer = () => ledger.peer as unknown as Peer<never>;
+    ledger.#utility = await utility.start({ ...testContext('utility', ledger.#start), peer });
+    deliver = (event) => {
+      if (ledger.deliversEvents)
+        void ledger.#utility.on?.persistence?.committed?.(overWire(event) as never, envelope());
+    };
+    await ledger.#utility.ready?.();
+    return ledger;
   }
 
   async stop(): Promise<void> {
     await this.#utility.stop();
     await this.persistence.stop();
-    rmSync(dirname(this.#start.journalFile), { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   /** Submits transactions, which must all be accepted. */
   async submit(all: readonly Uint8Array[]): Promise<void> {
     for (let first = 0; first < all.length; first += SUBMISSION_TRANSACTIONS) {
-      assert.deepEqual(await this.trySubmit(all.slice(first, first + SUBMISSION_TRANSACTIONS)), []);
+      const results = await this.trySubmit(...all.slice(first, first + SUBMISSION_TRANSACTIONS));
+      assert.deepEqual(
+        results.filter(({ code }) => code !== 0),
+        [],
+      );
     }
   }
 
-  async trySubmit(all: readonly Uint8Array[]): Promise<Refusal[]> {
-    return (await this.#utility.ask.submit({ transactions: joinByteList(all) }, envelope())).refusals;
+  async trySubmit(...all: readonly Uint8Array[]): Promise<SubmitResult[]> {
+    return submitResults(await this.#utility.ask.submit({ transactions: joinByteList(all) }, envelope()));
   }
 
   /** Submits, proposes on the tip, commits, and returns the block. The validators in `absent` do not sign it. */
   async advance(
     transactions: Uint8Array[] = [],
-    absent: readonly { address: Uint8Array }[] = [],
+    absent = this.absent,
     timestamp_ms?: bigint,
     lateVotes?: Uint8Array,
   ): Promise<Uint8Array> {
     await this.submit(transactions);
     const tip = await this.persistence.ask.tip({});
-    const { block, blockHash } = await this.#utility.ask.propose(
+    const { block, blockHash } = await this.#build(tip, timestamp_ms ?? tip.timestamp_ms + 500n, lateVotes);
+    // The block may also have transactions from the journal.
+    assert.ok(splitBody(splitBlock(block).body).starts.length >= transactions.length);
+    await this.peer.ask('commit', commitAfter(tip, blockHash, absent));
+    await this.#utility.rebound?.('persistence');
+    return block;
+  }
+
+  /** Builds the next block, and has this node and the others commit it. Returns its transactions. */
+  async decide(...others: RealLedger[]): Promise<Uint8Array[]> {
+    const { block, commit } = await this.propose(...others);
+    for (const node of [this, ...others]) await node.peer.ask('commit', commit);
+    return decodeBlock(block).transactions;
+  }
+
+  /** Builds the next block, and has the others execute it. `commit` is the request that decides it. */
+  async propose(...others: RealLedger[]) {
+    const tip = await this.persistence.ask.tip({});
+    const { block, blockHash } = await this.#build(tip, tip.timestamp_ms + 1n);
+    for (const other of others) await other.execute(block);
+    return { block, commit: commitAfter(tip, blockHash, this.absent) };
+  }
+
+  async #build(tip: Tip, timestamp_ms: bigint, lateVotes?: Uint8Array) {
+    return this.#utility.ask.propose(
       {
         parent: tip.blockHash,
         height: tip.height + 1n,
-        timestamp_ms: timestamp_ms ?? tip.timestamp_ms + 500n,
+        timestamp_ms,
         proposer: tip.validators[0]!.address,
         quorumCertificate: tip.commitQc ?? new Uint8Array(),
         lateVotes,
@@ -103,14 +168,20 @@ export class RealLedger {
       },
       envelope(),
     );
-    // The block may also have transactions from the journal.
-    assert.ok(splitBody(splitBlock(block).body).starts.length >= transactions.length);
-    const present = tip.validators.filter(({ address }) => !absent.some((one) => equalBytes(one.address, address)));
-    const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
-    const commitQc = encodeQc({ height: tip.height + 1n, round: 0, step: STEP_COMMIT, blockHash, signatures });
-    await this.persistence.ask.commit({ blockHash, commitQc });
-    await this.#utility.rebound?.('persistence');
-    return block;
+  }
+
+  /** Delivers an event of the p2p actor. */
+  async receive(type: string, body: object): Promise<void> {
+    await this.#utility.on?.p2p?.[type]?.(body as never, envelope());
+  }
+
+  /** The number of transactions in the mempool. */
+  async pending(): Promise<number> {
+    return (await this.#utility.ask.load({}, envelope())).transactions;
+  }
+
+  async delivery(): Promise<DeliveryStatus> {
+    return this.#utility.ask.delivery({}, envelope());
   }
 
   dryRun(signBytes: Uint8Array): Promise<DryRunReply> {
@@ -129,10 +200,7 @@ export class RealLedger {
   /** Executes and commits a block that another node has built. */
   async follow(block: Uint8Array): Promise<void> {
     const { blockHash } = await this.execute(block);
-    const { height, validators } = await this.persistence.ask.tip({});
-    const signatures = validators.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
-    const commitQc = encodeQc({ height: height + 1n, round: 0, step: STEP_COMMIT, blockHash, signatures });
-    await this.persistence.ask.commit({ blockHash, commitQc });
+    await this.peer.ask('commit', commitAfter(await this.persistence.ask.tip({}), blockHash, []));
   }
 
   /** Replaces this node's chain with another node's snapshot, once that is written. */
@@ -190,12 +258,22 @@ export async function pruneAll(url: string, schema: string, genesis: string): Pr
   return blocksFrom;
 }
 
+function commitAfter({ height, validators }: Tip, blockHash: Uint8Array, absent: RealLedger['absent']) {
+  const present = validators.filter(({ address }) => !absent.some((one) => equalBytes(one.address, address)));
+  const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
+  return { blockHash, commitQc: encodeQc({ height: height + 1n, round: 0, step: STEP_COMMIT, blockHash, signatures }) };
+}
+
+function overWire<T>(body: T): T {
+  return codec.decode(codec.encode({ envelopes: [{ body }] } as Frame)).envelopes[0]!.body as T;
+}
+
 function envelope(): Envelope {
-  return { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 10_000 };
+  return { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + TIMEOUT_MS };
 }
 
 /** From protocol version 2 on, the proposer must be one of the first test keys. */
-export function beaconAfter(tip: Tip, { genesis, upgradeV2 }: Pick<UtilityStart, 'genesis' | 'upgradeV2'>) {
+function beaconAfter(tip: Tip, { genesis, upgradeV2 }: Pick<UtilityStart, 'genesis' | 'upgradeV2'>) {
   const [from, height] = [firstBeaconHeight(genesis.params, upgradeV2), tip.height + 1n];
   if (from === null || height < from) return {};
   const { seed } = KEYS.find(({ address }) => equalBytes(address, tip.validators[0]!.address))!;

@@ -71,6 +71,10 @@ export class RunningProcess {
     this.child.kill(signal);
     return this.exit;
   }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.end();
+  }
 }
 
 /** A running `potoroo` command. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPublicKey, verify as opensslVerify } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { bytes, expected, littleEndian, RFC_8032, signWithTorsion, Y8 } from '../testing/ed25519-cases.ts';
 import { publicKeyOf, sign, verify } from './ed25519.ts';
 
@@ -37,10 +37,10 @@ test('a torsion component in the key is allowed, and OpenSSL alone would refuse 
   assert.ok(acceptedByOpenssl < 8);
 });
 
-test('signatures created here are valid, and modified ones are not', () => {
+test('signatures created here are valid, and modified ones are not', async () => {
   const change = fc.option(fc.record({ where: fc.nat({ max: 127 }), flip: fc.integer({ min: 1, max: 255 }) }));
   const half = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(half, half, change, (seed, message, change) => {
       const all = Uint8Array.from([...publicKeyOf(seed), ...message, ...sign(seed, message)]);
       if (change !== null) all[change.where]! ^= change.flip;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { bestBuild, vectorBuild } from '../kernel.ts';
 import {
   bytes,
@@ -86,11 +86,11 @@ for (const build of BUILDS) {
     }
   });
 
-  test(`${build}: additions pair up for any count, bucket and sign, also with small-order and equal points`, () => {
+  test(`${build}: additions pair up for any count, bucket and sign, also with small-order and equal points`, async () => {
     const unusual = cases.filter((_, i) => verdicts[i]);
     // Coefficients of 16 equal bytes, in a short cycle, send runs of points to the same few buckets.
     const cycles = fc.array(fc.constantFrom(0x01, 0x7a, 0x85, 0xfe), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(cycles, (cycle) => {
         const random = (length: number) => Uint8Array.from({ length }, (_, at) => cycle[(at >> 4) % cycle.length]!);
         const items = unusual.flatMap((item, i) => [many[i]!, many[i]!, item]);
@@ -110,10 +110,10 @@ for (const build of BUILDS) {
     );
   });
 
-  test(`${build}: random keys, messages, and changes`, () => {
+  test(`${build}: random keys, messages, and changes`, async () => {
     const change = fc.option(fc.record({ part: fc.nat({ max: 2 }), at: fc.nat(), bit: fc.nat({ max: 7 }) }));
     const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(seed, fc.uint8Array({ maxLength: 600 }), change, (seed, message, change) => {
         const item = signed(seed, message);
         const changed = [item.publicKey, item.message, item.signature][change?.part ?? 0] as Uint8Array;
@@ -126,9 +126,9 @@ for (const build of BUILDS) {
     );
   });
 
-  test(`${build}: any mixture gives the verdicts of single verification`, () => {
+  test(`${build}: any mixture gives the verdicts of single verification`, async () => {
     const indices = fc.array(fc.nat({ max: cases.length - 1 }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(indices, (indices) => {
         const items = indices.map((i) => cases[i] as Case);
         assert.deepEqual(
@@ -144,10 +144,10 @@ for (const build of BUILDS) {
     );
   });
 
-  test(`${build}: invalid signatures at random positions in batches of all sizes`, () => {
+  test(`${build}: invalid signatures at random positions in batches of all sizes`, async () => {
     const indices = fc.array(fc.nat({ max: many.length - 1 }), { maxLength: 6 });
     const size = fc.oneof(fc.nat({ max: 20 }), fc.nat({ max: many.length }));
-    fc.assert(
+    await fc.assert(
       fc.property(size, indices, (size, indices) => {
         const items = spoiled(many, indices).slice(0, size);
         assert.deepEqual(

@@ -108,7 +108,7 @@ function faultyWorker(source: string) {
   const directory = temporaryDirectory();
   const path = join(directory, 'worker.mjs');
   writeFileSync(path, source);
-  const real = JSON.stringify(new URL('./verify-worker.js', import.meta.url).href);
+  const real = JSON.stringify(new URL('./verify-worker.ts', import.meta.url).href);
   return { worker: pathToFileURL(path), repair: () => writeFileSync(path, `export * from ${real};`) };
 }
 

@@ -1,4 +1,5 @@
 import { Piscina } from 'piscina';
+import { entryUrl } from '#runtime/built.ts';
 import { afterAwake, type Clock } from '#runtime/clock.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { SliceAlgorithm } from '../hash/hash-slices.ts';
@@ -97,7 +98,7 @@ export class VerifyPool {
 
   /** No thread starts before it has a task. */
   #open(): void {
-    const { threads, worker = new URL('./verify-worker.js', import.meta.url) } = this.#options;
+    const { threads, worker = entryUrl('./verify-worker', import.meta.url) } = this.#options;
     this.#refusal = null;
     this.#lanes = Array.from({ length: threads }, () => {
       const pool = new Piscina<PoolTask, Uint8Array>({
@@ -182,7 +183,8 @@ export class VerifyPool {
     const lane = this.#lanes.reduce((best, other) => (other.tasks < best.tasks ? other : best));
     let result: Promise<Uint8Array>;
     try {
-      result = lane.pool.run(task, { transferList: [task.bytes.buffer as ArrayBuffer] });
+      // Piscina derives the type of this list from the wrong overload of `postMessage`.
+      result = lane.pool.run(task, { transferList: [task.bytes.buffer] as never });
     } catch (error) {
       // No thread could be created. Piscina keeps the task, and destroying it would reject a promise that nobody has.
       this.#lanes.splice(this.#lanes.indexOf(lane), 1);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { blake2b } from '@noble/hashes/blake2.js';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../bytes.ts';
 import { vectorBuild } from '../kernel.ts';
 import { packRelays, relayDifficulty } from '../relay/difficulty.ts';
@@ -60,7 +60,7 @@ for (const build of ['plain', vectorBuild()] as const) {
       assert.equal(toHex(digests), Object.values(PUBLISHED[algorithm]).join(''));
     });
 
-    test(`${build}: ${algorithm} of every length up to three blocks, and of random batches`, () => {
+    test(`${build}: ${algorithm} of every length up to three blocks, and of random batches`, async () => {
       const check = (messages: Uint8Array[]): void => {
         const expected = messages.map((message) => toHex(ORACLES[algorithm](message))).join('');
         assert.equal(toHex(hashMany(algorithm, messages, kernel)), expected);
@@ -68,7 +68,9 @@ for (const build of ['plain', vectorBuild()] as const) {
       check(
         Array.from({ length: 410 }, (_, length) => Uint8Array.from({ length }, (_, i) => (i * 31 + length) & 0xff)),
       );
-      fc.assert(fc.property(fc.array(fc.uint8Array({ maxLength: 500 }), { maxLength: 20 }), check), { numRuns: 100 });
+      await fc.assert(fc.property(fc.array(fc.uint8Array({ maxLength: 500 }), { maxLength: 20 }), check), {
+        numRuns: 100,
+      });
     });
   }
 
@@ -89,10 +91,10 @@ for (const build of ['plain', vectorBuild()] as const) {
     assert.equal(hashMany('sha256', [], kernel).length, 0);
   });
 
-  test(`${build}: relays below a target`, () => {
+  test(`${build}: relays below a target`, async () => {
     const relay = fc.oneof(fc.uint8Array({ maxLength: 300 }), fc.uint8Array({ minLength: 1_290, maxLength: 1_310 }));
     const target = fc.oneof(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.constant(new Uint8Array(32).fill(255)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(relay, { maxLength: 30 }), target, (relays, target) => {
         const { digests, bitmap } = relayDifficulty(packRelays(relays), target, kernel);
         const expected = relays.map(ORACLES.sha256);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../bytes.ts';
 import { hashSlices, type SliceAlgorithm } from './hash-slices.ts';
 
@@ -34,11 +34,11 @@ function check(
   assert.equal(toHex(hashSlices(algorithm, gapBytes === 0 ? slices : gapped, prefix)), expected.join(''));
 }
 
-test('slices with any spacing, gap and prefix have the digests of their messages', () => {
+test('slices with any spacing, gap and prefix have the digests of their messages', async () => {
   const algorithm = fc.constantFrom<SliceAlgorithm>('sha256', 'sha3-256');
   const shapes = fc.array(fc.tuple(fc.nat(2), fc.nat(300), fc.nat(40)));
   const property = fc.property(algorithm, shapes, fc.constantFrom(0, 1, 102), fc.constantFrom(undefined, 0, 1), check);
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('slices may be more and longer than the kernel takes at once', () => {

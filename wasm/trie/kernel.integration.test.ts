@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { hasCode, KERNEL_TRAP } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../bytes.ts';
 import { vectorBuild } from '../kernel.ts';
 import { PlainTrie } from '../testing/plain-trie.ts';
@@ -97,10 +97,10 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     new TrieKernel(options, maxBytes === undefined ? { build } : { build, maxBytes });
 
   /** Runs random steps on the live tries, and compares each with its model. Returns how often memory was full. */
-  const runTwins = (length: number, numRuns: number, maxBytes?: number): number => {
+  const runTwins = async (length: number, numRuns: number, maxBytes?: number): Promise<number> => {
     const arenas = new Map<string, TrieKernel>();
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         optionsArbitrary,
         fc.array(stepArbitrary, { minLength: length >> 1, maxLength: length }),
@@ -126,14 +126,14 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     return refusals;
   };
 
-  test(`${build}: branches, rewinds and releases like the plain trie, and frees released memory`, () => {
-    runTwins(12, 75);
+  test(`${build}: branches, rewinds and releases like the plain trie, and frees released memory`, async () => {
+    await runTwins(12, 75);
   });
 
-  test(`${build}: the same holds when the memory fills up repeatedly`, () => {
+  test(`${build}: the same holds when the memory fills up repeatedly`, async () => {
     // Room for the input, the sort, and four chunks of leaves, branches and blocks.
     const maxBytes = kernelOf({}).usage.bytes + 262_144 + 8_192 + 4 * 65_536;
-    assert.ok(runTwins(40, 30, maxBytes) > 0);
+    assert.ok((await runTwins(40, 30, maxBytes)) > 0);
   });
 
   test(`${build}: many entries: sorted and unsorted, duplicated, packed and unpacked`, () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { hasCode } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '../bytes.ts';
 import { sha256 } from '../hash/hash.ts';
 import { vectorBuild } from '../kernel.ts';
@@ -116,8 +116,8 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     assert.equal(stateHash(fooBar), '7d5712ea1507915c40e295845fa58773baa405b24b87e9d99761125d826ff915');
   });
 
-  test(`${build}: the root matches the definition after any updates and deletes, and old tries stay valid`, () => {
-    fc.assert(
+  test(`${build}: the root matches the definition after any updates and deletes, and old tries stay valid`, async () => {
+    await fc.assert(
       fc.property(optionsArbitrary, batchesArbitrary, (options, batches) => {
         const model = new Map<string, Model>();
         const history: { trie: SparseMerkleTrie; root: string }[] = [];
@@ -135,8 +135,8 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     );
   });
 
-  test(`${build}: proofs of presence and absence verify, and show nothing else`, () => {
-    fc.assert(
+  test(`${build}: proofs of presence and absence verify, and show nothing else`, async () => {
+    await fc.assert(
       fc.property(
         optionsArbitrary,
         fc.array(entryArbitrary, { maxLength: 20 }),
@@ -177,8 +177,8 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     );
   });
 
-  test(`${build}: the closest leaf is the one the defined walk ends at, and only its proof passes`, () => {
-    fc.assert(
+  test(`${build}: the closest leaf is the one the defined walk ends at, and only its proof passes`, async () => {
+    await fc.assert(
       fc.property(
         optionsArbitrary,
         fc.array(entryArbitrary, { maxLength: 20 }),
@@ -203,7 +203,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     );
   });
 
-  test(`${build}: a malformed proof gives false or PROOF_MALFORMED, never another error`, () => {
+  test(`${build}: a malformed proof gives false or PROOF_MALFORMED, never another error`, async () => {
     const junk = fc.uint8Array({ maxLength: 120 });
     const proofArbitrary: fc.Arbitrary<Proof> = fc.record({
       sideNodes: fc.array(fc.oneof(junk, fc.uint8Array({ minLength: 32, maxLength: 32 })), { maxLength: 20 }),
@@ -225,7 +225,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
         if (!hasCode(error, 'PROOF_MALFORMED')) throw error;
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(optionsArbitrary, proofArbitrary, closestArbitrary, (options, proof, closest) => {
         const { root } = SparseMerkleTrie.empty(arena(options)).update([
           { key: text('ab'), value: text('c'), weight: 1n },

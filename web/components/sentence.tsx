@@ -1,10 +1,11 @@
 import type { TypedMessageJson } from '#chain/transactions/message-codecs.ts';
+import { formatAmount } from '../data/network-text.ts';
 import { toHref } from '../data/route.ts';
 import { formatNumber, shortenHex } from '../text/format.ts';
 import type { Part } from '../text/sentence/parts.ts';
 import { type Outcome, sentenceOf } from '../text/sentence/sentence.ts';
 import { ParameterValue } from './governance/parameter.tsx';
-import { Address, ChainText, formatAmount } from './values.tsx';
+import { Address, ChainText } from './values.tsx';
 
 interface SentenceProps extends Outcome {
   /** For a `Message`, this is `{ type: message.type, fields: messageJson(message) }`. */

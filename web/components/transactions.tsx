@@ -1,5 +1,6 @@
 import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
 import { changeOf, feeOf, messageOf, outcomeOf } from '../data/message.ts';
+import { formatAmount } from '../data/network-text.ts';
 import { toHref } from '../data/route.ts';
 import { shortenHex } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
@@ -7,7 +8,7 @@ import { Change } from './changes/change-cells.tsx';
 import { TransferStates } from './ibc/transfer-state.tsx';
 import { Sentence } from './sentence.tsx';
 import { type Column, Table } from './table.tsx';
-import { formatAmount, Height, Memo, Time } from './values.tsx';
+import { Height, Memo, Time } from './values.tsx';
 
 interface TransactionsProps {
   /** Requested `with_effects`. */

@@ -1,8 +1,7 @@
-import { explainLedgerError } from '#api/text/ledger-errors.ts';
-import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
 import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf, statusOf } from '../data/labels.ts';
-import { addressPrefix, isSilent, nowMs, token } from '../data/live.ts';
+import { isSilent, nowMs, token } from '../data/live.ts';
+import { formatAddress } from '../data/network-text.ts';
 import { toHref } from '../data/route.ts';
 import {
   escapeInvisible,
@@ -42,11 +41,6 @@ export function Hex({ value, what, view, isWhole = false }: HexProps) {
       <Copy value={value} what={what} />
     </span>
   );
-}
-
-/** Bech32, once the node has named the network's prefix. */
-export function formatAddress(hex: string): string {
-  return addressPrefix.value !== undefined && HEX_ADDRESS.test(hex) ? toBech32(hex, addressPrefix.value) : hex;
 }
 
 interface AddressProps {
@@ -111,16 +105,6 @@ export function Height({ value }: { value: number | bigint }) {
       {formatNumber(value)}
     </a>
   );
-}
-
-/** An amount within a sentence. */
-export function formatAmount(upokt: string | bigint): string {
-  return `${formatPokt(upokt)} ${token.value}`;
-}
-
-/** An error of the ledger, in whole tokens and Bech32. */
-export function formatLedgerError(error: string): string {
-  return explainLedgerError(error, { amount: formatAmount, address: formatAddress });
 }
 
 /**

@@ -203,7 +203,7 @@ function onHealth(latest: Health): void {
     health.value = latest;
     isBlockOverdue.value = isOverdue(latest, performance.now() - lastHeightMs);
   });
-  // A busy node omits the version.
+  // A node that is not ready may omit the version.
   if (latest.protocol_version !== undefined) acceptsWallets.value = hasRule(latest.protocol_version, 'signedText');
   // After a rollback, the subscription to blocks waits for a height that is far ahead.
   const { height } = latest;

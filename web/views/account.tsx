@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { ACTOR_ROUTES, type ActorTypeName } from '#api/routes/actors.ts';
 import { getAccount } from '#api/routes/holders/accounts.ts';
 import { listAccountTxs } from '#api/routes/transactions/transactions.ts';
-import { hasGroupPrefix } from '#api/text/recipient.ts';
+import { hasGroupPrefix, isPoolAddress } from '#api/text/recipient.ts';
 import { ChangeTable, readChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Title } from '../components/frame/title.tsx';
@@ -98,7 +98,7 @@ function Contents({ address, isValidator }: AccountProps) {
             />
           )}
           <History address={address} isValidator={isValidator} />
-          <RecentChanges address={address} />
+          {!isPoolAddress(address) && <RecentChanges address={address} />}
           <VoucherHistory address={address} />
           <Transfers address={address} />
         </>

@@ -11,6 +11,7 @@ import { changeSource, isRewardDay } from '../data/changes/change-rows.ts';
 import { type ChangeRequest, isFiltered, toChangeRequest } from '../data/changes/changes.ts';
 import { useList } from '../data/lists/use-list.ts';
 import { addressPrefix, blocks, refreshCount, summaryCount } from '../data/live.ts';
+import { currentRoute } from '../data/location.ts';
 import type { Route } from '../data/route.ts';
 
 /** A page with more rewards is too costly to read again with each block. */
@@ -40,9 +41,17 @@ function Matches(route: Route) {
   const latest = blocks.value[0];
   const prefix = addressPrefix.value;
   if (latest === undefined || prefix === undefined) return <Loading what="balance changes" />;
-  const request = toChangeRequest(route.id, route.params, latest.timestamp_ms, prefix);
+  const readRequest = () => toChangeRequest(route.id, currentRoute.value.params, latest.timestamp_ms, prefix);
+  const request = readRequest();
   if (request === null) return <Empty>No block was committed on these days.</Empty>;
-  return <Changes key={JSON.stringify(request)} route={route} request={request} />;
+  return (
+    <section>
+      <div class="end">
+        <CsvExport readRequest={readRequest} />
+      </div>
+      <Changes key={JSON.stringify(request)} route={route} request={request} />
+    </section>
+  );
 }
 
 function Changes({ route, request }: { route: Route; request: ChangeRequest }) {
@@ -53,13 +62,8 @@ function Changes({ route, request }: { route: Route; request: ChangeRequest }) {
   const list = useList('changes', changeSource(readChanges, request), { refreshKey });
   rewards.current = list.query.value?.rows.filter(isRewardDay).reduce((sum, { count }) => sum + count, 0) ?? 0;
   return (
-    <section>
-      <div class="end">
-        <CsvExport request={request} />
-      </div>
-      <List list={list} what="balance changes">
-        {(rows) => <ChangeTable rows={rows} of={route.id} />}
-      </List>
-    </section>
+    <List list={list} what="balance changes">
+      {(rows) => <ChangeTable rows={rows} of={route.id} />}
+    </List>
   );
 }

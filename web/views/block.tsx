@@ -18,7 +18,7 @@ import { formatCount, formatNumber } from '../text/format.ts';
 export function Block({ id }: Route) {
   const requested = Number(id);
   const isFirst = requested === 0;
-  // The API reads height 0 as the latest block, so the node's first block, usually genesis, is found by hash.
+  // The API takes no height 0, so the node's first block, usually genesis, is found by hash.
   const first = useQuery(listBlocks, { per_page: 1, sort: 'asc' });
   // Reloads until the next block, which makes the signers final, is committed.
   const progress = Math.min(blocks.value[0]?.height ?? 0, requested + 1);

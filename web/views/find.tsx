@@ -10,6 +10,7 @@ import { Hex } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
+import { useWaiting } from '../data/use-waiting.ts';
 
 const NOT_FOUND = new CodedError(
   'HASH_UNKNOWN',
@@ -22,13 +23,15 @@ export function Find({ id: hash }: Route) {
   const block = useQuery(getBlock, { hash }, refreshCount.value);
   const isMissing = transaction.error !== undefined && block.error !== undefined;
   const hasVoucher = !!useQuery(search, isMissing ? { prefix: hash } : null).value?.vouchers.length;
-  const target = transaction.value
-    ? toHref('transaction', hash)
-    : block.value
-      ? toHref('block', block.value.block.block_header.height)
-      : hasVoucher
-        ? toHref('search', '', { prefix: hash })
-        : undefined;
+  const waiting = useWaiting(hash, isMissing && transaction.error?.code === 'TX_NOT_FOUND');
+  const target =
+    transaction.value || waiting
+      ? toHref('transaction', hash)
+      : block.value
+        ? toHref('block', block.value.block.block_header.height)
+        : hasVoucher
+          ? toHref('search', '', { prefix: hash })
+          : undefined;
   useEffect(() => {
     if (target !== undefined) location.replace(target);
   }, [target]);
@@ -39,7 +42,7 @@ export function Find({ id: hash }: Route) {
       <p class="lead">
         <Hex value={hash} what="hash" isWhole />
       </p>
-      {errors.includes(undefined) ? (
+      {errors.includes(undefined) || waiting !== null ? (
         <Loading what="search results" />
       ) : (
         <Failure error={errors.find(isOutage) ?? NOT_FOUND} />

@@ -14,11 +14,12 @@ import { useIsYieldRising, usePerformance } from '../components/holders/performa
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Tile } from '../components/tile.tsx';
 import { Transactions } from '../components/transactions.tsx';
-import { Amount, formatAmount } from '../components/values.tsx';
+import { Amount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { medianOf } from '../data/holders/yield.ts';
 import { powerShareOf, validatorCount } from '../data/labels.ts';
 import { blocks, freshness, refreshCount, summaryCount } from '../data/live.ts';
+import { formatAmount } from '../data/network-text.ts';
 import { useBlockIntervalMs } from '../data/pace.ts';
 import { toHref } from '../data/route.ts';
 import { isUsed } from '../data/usage.ts';

@@ -1,4 +1,5 @@
 import { type CommittedTx, getTx } from '#api/routes/transactions/transactions.ts';
+import type { TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import { TransactionChanges } from '../components/changes/transaction-changes.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Field } from '../components/field.tsx';
@@ -12,12 +13,16 @@ import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Sentence } from '../components/sentence.tsx';
 import { Result } from '../components/transactions.tsx';
-import { Amount, ChainText, formatAmount, formatLedgerError, Height, Hex, Time } from '../components/values.tsx';
+import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { type CastVote, useIsEmptyVote } from '../data/holders/empty-vote.ts';
 import { refreshCount } from '../data/live.ts';
 import { hasRun, messageOf, outcomeOf, tokensOf } from '../data/message.ts';
+import { formatAmount, formatLedgerError } from '../data/network-text.ts';
+import { PENDING } from '../data/query.ts';
 import type { Route } from '../data/route.ts';
+import { useWaiting } from '../data/use-waiting.ts';
+import type { Waiting } from '../data/waiting.ts';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 import { plainMessagesOf } from '../text/sentence/sentence.ts';
@@ -29,19 +34,52 @@ export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
   const query = useQuery(getTx, { hash: id, with_effects: true }, refreshCount.value);
   const isEmptyVote = useIsEmptyVote(query.value ? voteOf(query.value) : null);
+  const waiting = useWaiting(id, query.error?.code === 'TX_NOT_FOUND');
+  if (waiting) return <StillWaiting {...waiting} />;
   return (
     <>
       <header class="title">
         <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
         {query.value && isEmptyVote !== undefined && <Verdict {...query.value} isEmptyVote={isEmptyVote} />}
       </header>
-      <QueryResult query={query} what="transaction">
+      <QueryResult query={waiting === undefined ? PENDING : query} what="transaction">
         {(transaction) => (
           <SettledHeight.Provider value={transaction.height}>
             <Contents transaction={transaction} isEmptyVote={isEmptyVote === true} />
           </SettledHeight.Provider>
         )}
       </QueryResult>
+    </>
+  );
+}
+
+function StillWaiting({ hash, type, fields, memo, lastHeight }: Waiting) {
+  return (
+    <>
+      <header class="title">
+        <Title>{type ? messageName(type) : 'Transaction'}</Title>
+        <span class="tag result warn">waiting</span>
+      </header>
+      <div class="notice outcome warn" role="status">
+        {type && (
+          <p class="headline">
+            <Sentence message={{ type, fields } as TypedMessageJson} tense="planned" />
+          </p>
+        )}
+        <p>
+          This transaction is still waiting, and can run until block {formatNumber(lastHeight)}. If it is signed again
+          before then, both can run.
+        </p>
+      </div>
+      <section>
+        <h2>Details</h2>
+        <Properties
+          entries={[
+            memo !== '' && ['Memo', <ChainText key="memo" value={memo} />],
+            ['Hash', <Hex key="hash" value={hash} what="hash" isWhole />],
+          ]}
+        />
+      </section>
     </>
   );
 }

@@ -11,11 +11,12 @@ import { PerformanceNote, Uptime, usePerformance, Yield } from '../components/ho
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Tile } from '../components/tile.tsx';
-import { Address, Amount, ChainText, formatAmount, Hex } from '../components/values.tsx';
+import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { getSignedShare } from '../data/blocks.ts';
 import { acceptsDelegations } from '../data/holders/validators.ts';
 import { powerShareOf } from '../data/labels.ts';
 import { blocks, isSilent } from '../data/live.ts';
+import { formatAmount } from '../data/network-text.ts';
 import { isUsed } from '../data/usage.ts';
 import { command } from '../text/commands.ts';
 import {

@@ -1,10 +1,12 @@
 import { signal } from '@preact/signals';
+import { messageJson } from '#chain/transactions/message-codecs.ts';
 import { hasCode } from '#runtime/errors.ts';
 import type { CommittedTransaction } from '#sdk/client/queries/types.ts';
 import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
 import { connection, networkId, refreshCount, summaryCount } from '../data/live.ts';
 import { onOtherTabs } from '../data/other-tabs.ts';
 import { clearOutbox, type OutboxEntry, readOutbox, setRefusal, writeOutbox } from '../data/outbox.ts';
+import { remember } from '../data/waiting.ts';
 import { client } from './client.ts';
 
 /**
@@ -90,7 +92,9 @@ async function follow(stored: OutboxEntry): Promise<void> {
     (result): Progress => ({ state: 'committed', result }),
     (error: unknown): Progress => ({ state: hasCode(error, 'TX_EXPIRED') ? 'expired' : 'unknown' }),
   );
-  if (!signal.aborted) stop({ stored, ...progress });
+  if (signal.aborted) return;
+  if (progress.state !== 'unknown') remember(networkId.value!, stored.hash, null);
+  stop({ stored, ...progress });
 }
 
 async function awaitOutcome(stored: OutboxEntry, signal: AbortSignal): Promise<CommittedTransaction> {
@@ -99,9 +103,18 @@ async function awaitOutcome(stored: OutboxEntry, signal: AbortSignal): Promise<C
     start({ ...stored, refusal });
     setRefusal(networkId.value!, stored, refusal);
   };
+  const {
+    hash,
+    message,
+    memo = '',
+    networkId: network,
+    validUntilHeight: lastHeight,
+  } = decodeTransaction(stored.bytes);
+  // The holder can take it from the outbox while it can still be executed.
+  const fields = messageJson(message);
+  remember(network, hash, { hash, type: message.type, fields, memo, lastHeight: Number(lastHeight) });
   if (stored.refusal === undefined) return client.submit(stored, { signal, onRefused });
   // Another node may have a copy. Without the bytes, the client only looks for it.
-  const { hash, networkId: network, validUntilHeight: lastHeight } = decodeTransaction(stored.bytes);
   const pending = { hash, networkId: network, firstHeight: BigInt(stored.firstHeight), lastHeight };
   return client.waitForCommit(pending, { signal });
 }

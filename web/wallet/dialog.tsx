@@ -1,13 +1,13 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { StoredTransaction } from '#sdk/client/transactions/pending.ts';
-import type { WalletSigner } from '#sdk/client/wallet.ts';
 import { connection } from '../data/live.ts';
 import { fieldName } from '../text/message.ts';
 import { type Delivery, deliver, delivery, dismiss, isSettled } from './delivery.ts';
 import type { Intent } from './intent.ts';
 import type { Plan } from './plan.ts';
 import { signer } from './session.ts';
+import type { Account } from './signing.ts';
 import { Connect } from './steps/connect.tsx';
 import { Form } from './steps/form.tsx';
 import { Home } from './steps/home.tsx';
@@ -101,7 +101,7 @@ function Sent({ sent, intent, isOwn }: { sent: Delivery; intent: Intent | null; 
 }
 
 interface ComposeProps {
-  readonly signer: WalletSigner;
+  readonly signer: Account;
   readonly intent: Intent;
   /** True while the dialog shows a signed transaction instead. */
   readonly isCovered: boolean;
@@ -112,6 +112,13 @@ interface ComposeProps {
 function Compose({ signer, intent, isCovered, onSent }: ComposeProps) {
   const [plan, setPlan] = useState<Plan | null>(null);
   const isShown = plan === null && !isCovered;
+  const fields = useRef<HTMLDivElement>(null);
+  // The transaction that has covered a review may have changed its figures.
+  useLayoutEffect(() => {
+    if (isCovered || plan === null) return;
+    setPlan(null);
+    fields.current!.querySelector('form')!.requestSubmit();
+  }, [isCovered]);
   const onSigned = (stored: StoredTransaction): void => {
     deliver(stored);
     onSent(stored.hash);
@@ -119,7 +126,7 @@ function Compose({ signer, intent, isCovered, onSent }: ComposeProps) {
   };
   return (
     <>
-      <div hidden={!isShown}>
+      <div ref={fields} hidden={!isShown}>
         <Form address={signer.address} intent={intent} isShown={isShown} onPlan={setPlan} onBack={() => show(null)} />
       </div>
       {plan && !isCovered && (

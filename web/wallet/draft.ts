@@ -5,11 +5,13 @@ import type { Delegation } from '#sdk/client/queries/types.ts';
 import { votingStakeOf } from '#sdk/client/review/votes.ts';
 import { feesToLeave, isNearlyAll, minimumDelegationOf, readPositions } from '#sdk/client/transactions/leaving.ts';
 import * as messages from '#sdk/client/transactions/messages.ts';
-import { formatAmount } from '../components/values.tsx';
+import { formatAmount } from '../data/network-text.ts';
+import { isDelegatingTo, type Waiting } from '../data/waiting.ts';
 import type { Moved } from '../text/sentence/sentence.ts';
 import { parseAmountField } from './amount.ts';
 import { client } from './client.ts';
 import type { Answers, Intent } from './intent.ts';
+import type { Quote } from './worsening.ts';
 
 /** The votes whose fees "All" leaves in the balance of a delegator. */
 const RESERVED_VOTES = 20n;
@@ -21,6 +23,8 @@ export interface Draft {
   readonly message: Message;
   /** What it would move on the latest state, where its fields do not say so. */
   readonly moved?: Moved | undefined;
+  /** Null if the review shows no amount but those of the message and the dry run. */
+  readonly quote: Quote | null;
   /** What the holder should know, but need not accept. */
   readonly notes?: readonly string[];
 }
@@ -28,6 +32,8 @@ export interface Draft {
 interface Context {
   readonly signer: string;
   readonly params: ReadonlyMap<string, string>;
+  /** The signer's earlier transactions that can still be executed. */
+  readonly waiting: readonly Waiting[];
 }
 
 type Asked = bigint | 'all';
@@ -49,42 +55,48 @@ export async function draftMessage(context: Context, intent: Intent, answers: An
     case 'redelegate':
       return draftRedelegation(context, intent.validator, chosen, amount());
     case 'withdraw': {
-      const position = await readPosition(intent.delegator, intent.validator);
-      const moved = position && { amount: String(position.withdrawable) };
-      return { message: messages.withdrawStake({ ...intent, signer }), moved };
+      const due = (await readPosition(intent.delegator, intent.validator))?.withdrawable;
+      const message = messages.withdrawStake({ ...intent, signer });
+      if (due === undefined) return { message, quote: null };
+      return { message, moved: { amount: String(due) }, quote: { amount: due, basis: String(due) } };
     }
     case 'vote': {
       const vote = { ...intent, signer, id: BigInt(intent.id), validator: chosen || undefined };
-      return { message: messages.voteOnReferendum(vote), notes: [await describeVotingStake(signer, chosen)] };
+      return { message: messages.voteOnReferendum(vote), ...(await quoteVote(signer, chosen)) };
     }
   }
 }
 
 /** @param validator empty for a vote with the signer's delegations */
-async function describeVotingStake(signer: string, validator: string): Promise<string> {
-  if (validator === '')
-    return `Your vote counts with your ${formatAmount(votingStakeOf(await readPositions(client, signer)))} of delegations.`;
+async function quoteVote(signer: string, validator: string): Promise<Omit<Draft, 'message'>> {
+  if (validator === '') {
+    const positions = await readPositions(client, signer);
+    const amount = votingStakeOf(positions);
+    const basis = positions.flatMap((one) => (one.shares > 0n ? `${one.validator} ${one.shares}` : [])).join();
+    return { quote: { amount, basis }, notes: [`Your vote counts with your ${formatAmount(amount)} of delegations.`] };
+  }
   const { stakedAmount = 0n, delegatedTokens = 0n } = (await client.actor('validator', validator)) ?? {};
-  return `This vote counts with the validator's own ${formatAmount(stakedAmount)}, and with up to ${formatAmount(delegatedTokens)} of delegators who do not vote.`;
+  const note = `This vote counts with the validator's own ${formatAmount(stakedAmount)}, and with up to ${formatAmount(delegatedTokens)} of delegators who do not vote.`;
+  return { quote: { amount: stakedAmount + delegatedTokens, basis: String(stakedAmount) }, notes: [note] };
 }
 
 async function draftPayment(context: Context, typed: string, asked: Asked): Promise<Draft> {
   const { address: to } = readRecipient(typed, await client.addressPrefix());
   const build = (amount: bigint): Message => messages.send({ from: context.signer, to, amount });
   const { amount, notes } = await resolveSpending(context, asked, 1n, build);
-  return { message: build(amount), notes };
+  return { message: build(amount), quote: null, notes };
 }
 
 async function draftDelegation(context: Context, validator: string, asked: Asked): Promise<Draft> {
   const build = (amount: bigint): Message => messages.delegateStake({ signer: context.signer, validator, amount });
   const { amount, notes } = await resolveSpending(context, asked, max(1n, minimumDelegationOf(context.params)), build);
-  return { message: build(amount), notes };
+  return { message: build(amount), quote: null, notes };
 }
 
 async function draftRedelegation(context: Context, from: string, to: string, asked: Asked): Promise<Draft> {
-  const { taken, moved, notes } = await quoteSale(context, from, asked);
+  const { taken, moved, quote, notes } = await quoteSale(context, from, asked);
   const message = messages.redelegateStake({ signer: context.signer, validator: from, destination: to, amount: taken });
-  if (moved === undefined) return { message };
+  if (moved === undefined) return { message, quote };
   // What a slash could take stays behind.
   const amount = BigInt(moved.amount);
   const percent = BigInt(context.params.get('double_sign_burn_percentage') ?? 0);
@@ -92,6 +104,7 @@ async function draftRedelegation(context: Context, from: string, to: string, ask
   return {
     message,
     moved: { ...moved, arrived: String(arrived) },
+    quote: quote && { ...quote, basis: `${quote.basis} ${percent}` },
     notes,
   };
 }
@@ -122,17 +135,23 @@ async function resolveSpending(
 
 /** Rewards raise a delegation with every block, so the amount that the form showed is never quite all of it. */
 async function quoteSale(
-  { signer, params }: Context,
+  { signer, params, waiting }: Context,
   validator: string,
   asked: Asked,
-): Promise<{ taken: Asked; moved: Moved | undefined; notes: string[] }> {
-  const value = (await readPosition(signer, validator))?.value;
-  if (value === undefined) return { taken: asked, moved: undefined, notes: [] };
+): Promise<{ taken: Asked; moved: Moved | undefined; quote: Quote | null; notes: string[] }> {
+  const position = await readPosition(signer, validator);
+  if (position === undefined) return { taken: asked, moved: undefined, quote: null, notes: [] };
+  const { value, shares } = position;
   // Rounding can make a delegation worth one millionth less than was paid.
   const taken = asked === 'all' || asked === value + 1n || isNearlyAll(asked, value, params) ? 'all' : asked;
+  if (taken !== asked && waiting.some((one) => isDelegatingTo(one, validator)))
+    throw new Error(
+      'An earlier transaction is still waiting, and would add to this delegation. Try again after it, or choose All to take both.',
+    );
+  const quote = taken === 'all' ? { amount: value, basis: String(shares) } : { amount: taken, basis: '' };
   const minimum = formatAmount(minimumDelegationOf(params));
   const note = `Less than the minimum of ${minimum} would stay delegated, so this takes all of it. To keep a delegation, go back and take less.`;
-  return { taken, moved: { amount: String(taken === 'all' ? value : taken) }, notes: taken === asked ? [] : [note] };
+  return { taken, moved: { amount: String(quote.amount) }, quote, notes: taken === asked ? [] : [note] };
 }
 
 async function readPosition(delegator: string, validator: string): Promise<Delegation | undefined> {

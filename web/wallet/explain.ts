@@ -1,4 +1,4 @@
-import { formatLedgerError } from '../components/values.tsx';
+import { formatLedgerError } from '../data/network-text.ts';
 import { capitalize } from '../text/format.ts';
 
 /** An error of the ledger or the node as a sentence for the holder, without its code. */

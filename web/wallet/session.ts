@@ -11,6 +11,7 @@ import {
 } from '#sdk/client/wallet.ts';
 import { readRemembered, rememberConnection, walletAddress } from '../data/connected.ts';
 import { onOtherTabs } from '../data/other-tabs.ts';
+import { type Account, toAccount } from './signing.ts';
 
 /** The browser's wallets, and the connected account. */
 
@@ -22,7 +23,7 @@ interface Events {
 
 export const wallets = signal<readonly Wallet[]>([]);
 /** Invariant: it has passed the test signature, and is the wallet's selected account. */
-export const signer = signal<WalletSigner | null>(null);
+export const signer = signal<Account | null>(null);
 export const hasAccountChanged = signal(false);
 /** True while the remembered wallet is asked for its account. */
 export const isReconnecting = signal(false);
@@ -103,6 +104,6 @@ function replaceSigner(next: WalletSigner | null): void {
   generation++;
   stopListening?.();
   stopListening = undefined;
-  signer.value = next;
+  signer.value = next && toAccount(next);
   isReconnecting.value = false;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { CborReader } from './cbor-reader.ts';
 import { blob, head, list, record, uint } from './cbor-writer.ts';
 
@@ -23,10 +23,10 @@ test('a value truncated at any offset is malformed', () => {
     assert.throws(() => new CborReader(value.subarray(0, length)).value(), MALFORMED);
 });
 
-test('arbitrary bytes yield a value or a coded error, with no infinite loop, deep recursion or large allocation', () => {
+test('arbitrary bytes yield a value or a coded error, with no infinite loop, deep recursion or large allocation', async () => {
   assert.throws(() => new CborReader(new Uint8Array(1_000_000).fill(0x81)).value(), MALFORMED);
   assert.throws(() => new CborReader(head(4, 2n ** 40n)).array(), MALFORMED);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       try {
         assert(new CborReader(bytes).value().length <= bytes.length);

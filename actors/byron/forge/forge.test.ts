@@ -141,6 +141,18 @@ test('a slot is never forged twice: after a restart, without the slot record, or
   assert.deepEqual(await forgetful.slots(), []);
 });
 
+for (const errorMs of [86_400_000, -86_400_000]) {
+  test(`forging goes on after a clock error of ${errorMs} ms is corrected`, async (t) => {
+    const clock = clockAt(-1);
+    clock.adjust(errorMs);
+    const producer = await Producer.start(t, producerDirectory(), clock);
+    clock.adjust(-errorMs);
+    await producer.runSlots(2 * MAKERS);
+    const slots = await producer.slots();
+    assert.ok(slots.length > 0 && slots.every((slot) => slot < 100), slots.join());
+  });
+}
+
 test('the current slot is skipped if the slot record is truncated', async (t) => {
   const directory = producerDirectory();
   const first = await Producer.start(t, directory, clockAt(-1));

@@ -17,8 +17,8 @@ import { type LeaderCredentials, readLeaderCredentials } from './io/keys.ts';
 import { SlotRecord } from './io/slot-record.ts';
 import { type ForgeMetrics, forgeMetrics } from './metrics.ts';
 
-/** Timers overflow after a few weeks, and the clock may be adjusted in the meantime. */
-const LONGEST_WAIT_MS = 3_600_000;
+/** The clock may be corrected during a wait. */
+const LONGEST_WAIT_MS = 60_000;
 
 export interface Environment {
   readonly storage: Peer<StorageProtocol>;
@@ -76,6 +76,11 @@ export class Forge {
     if (this.#isStopped) return;
     const { clock, log } = this.#environment;
     const present = this.#present();
+    // The clock was set back. Of the later slots that were checked, only a signed one must not come again.
+    if (present < this.#last - 1n) {
+      const { last = present } = this.#record;
+      this.#last = last < present ? present : last;
+    }
     const slot = present > this.#last ? present : this.#last + 1n;
     const { endEpoch } = this.#config;
     if (endEpoch !== undefined && slot >= BigInt(endEpoch) * BigInt(10 * this.#genesis.k)) {
@@ -85,7 +90,7 @@ export class Forge {
     }
     const waitMs = Math.max(0, slotStartMs(this.#genesis, slot) - clock.now());
     this.#cancel = clock.after(Math.min(waitMs, LONGEST_WAIT_MS), () => {
-      if (waitMs > LONGEST_WAIT_MS) this.start();
+      if (waitMs > LONGEST_WAIT_MS || this.#present() < slot - 1n) this.start();
       else void this.#checkSlot(slot).finally(() => this.start());
     });
   }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
 import { headerHashInput, headerOf } from '#actors/byron/chain/block.ts';
 import { join } from '#actors/byron/chain/cbor-writer.ts';
 import { digest } from '#actors/byron/chain/hashes.ts';
 import { type ForgedBlock, transferItem } from '#actors/byron/chain/testing/fixtures.ts';
 import { boundary, bytesOf, FIRST, grow } from '#actors/byron/storage/testing/chains.ts';
 import { reaches, startNodeFor, type TestNode, type TestNodeOptions } from '#actors/byron/testing/node.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { listenOnFreePort } from '#runtime/testing/free-port.ts';
 import { until } from '#test/support/command.ts';
 import { toHex } from '#wasm/bytes.ts';
@@ -264,7 +264,7 @@ test('a running proxy survives mutated and truncated conversations, and releases
   const proxy = await startNodeFor(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: {} });
   const good = await oldNode(t).dial(proxy.legacyPort);
   const numRuns = 200;
-  const property = fc.asyncProperty(mutated(join(CONNECT_REQUEST, RECORDING)), async (bytes) => {
+  const property = fc.property(mutated(join(CONNECT_REQUEST, RECORDING)), async (bytes) => {
     const socket = connect(proxy.legacyPort, '127.0.0.1').on('error', () => undefined);
     await new Promise((resolve) => socket.resume().end(bytes).on('close', resolve));
   });

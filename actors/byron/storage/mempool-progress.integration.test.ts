@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import { encodeAddress, magicAttributes } from '#actors/byron/chain/address.ts';
 import { decodeBlock } from '#actors/byron/chain/block.ts';
@@ -29,6 +28,7 @@ import { DeviationFinder } from '#actors/byron/ledger/core/deviations.ts';
 import { Ledger, type Undo } from '#actors/byron/ledger/core/ledger.ts';
 import { utxoKey } from '#actors/byron/ledger/core/utxo.ts';
 import { systemClock } from '#runtime/clock.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import type { Item } from './core/mempool-item.ts';
 import { MempoolAdmission } from './mempool-admission.ts';
 import { storageMetrics } from './metrics.ts';
@@ -198,16 +198,12 @@ class Producer {
 
 test('whatever is submitted, every forged block is valid and every accepted item soon leaves the mempool', async () => {
   const seen = new Set<string>();
-  const property = fc.asyncProperty(
-    network,
-    fc.array(step, { maxLength: 150, size: 'max' }),
-    async (parameters, steps) => {
-      const producer = new Producer(readGenesis(genesisWith(parameters, K)), seen);
-      for (const one of steps) await producer.run(one);
-      while (producer.admission.mempool.count > 0) producer.forge(0);
-    },
-  );
-  await fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 40, unbiased: true });
+  const property = fc.property(network, fc.array(step, { maxLength: 150, size: 'max' }), async (parameters, steps) => {
+    const producer = new Producer(readGenesis(genesisWith(parameters, K)), seen);
+    for (const one of steps) await producer.run(one);
+    while (producer.admission.mempool.count > 0) producer.forge(0);
+  });
+  await fc.assert(property, { numRuns: 40, plugins: [fc.unbiased()] });
   for (const event of ['kind 0', 'kind 1', 'kind 2', 'kind 3', 'adoption', 'BYRON_SIZE', 'BYRON_MEMPOOL_FULL'])
     assert(seen.has(event), `no run had ${event}`);
 });

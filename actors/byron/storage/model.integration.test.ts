@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { addressOf, K, pay, RICH, RICH_INPUT } from '#actors/byron/chain/testing/fixtures.ts';
 import { Ledger } from '#actors/byron/ledger/core/ledger.ts';
 import { replay } from '#actors/byron/ledger/core/replay.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { toHex } from '#wasm/bytes.ts';
 import type { ChainDb } from './chain-db.ts';
@@ -146,7 +146,7 @@ async function run(directory: string, events: readonly Event[]): Promise<void> {
 
 test('the chain and ledger match a reference model after forks, crashes and torn files', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(), events)),
+    fc.property(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(), events)),
     { seed: 1, numRuns: 12, endOnFailure: true },
   );
 });

@@ -14,7 +14,7 @@ import type { ChainDb } from './chain-db.ts';
 import { ORIGIN } from './protocol.ts';
 import { bytesOf, FIRST, filesOf, type Grown, genesis, grow, headersOf, openChain, stateOf } from './testing/chains.ts';
 
-const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
+const WRITER = fileURLToPath(new URL('testing/writer-process.ts', import.meta.url));
 const TORN_BYTES = 10;
 
 /** Adds the missing blocks as a peer would, and returns their number. */

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import type { SyncStatus } from './protocol.ts';
 
 /** A phase can take anything from a millisecond to the longest timeout. */
@@ -10,7 +10,7 @@ export type ConsensusMetrics = ReturnType<typeof consensusMetrics>;
 
 /** @param sync returns the current sync status, if known. It is called at every scrape. */
 export function consensusMetrics(registry: Registry, sync: () => SyncStatus | null = () => null) {
-  const { collected, counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_consensus');
+  const { collected, counter, gauge, histogram } = metricFactory(registry, 'potoroo_consensus');
   const syncGauge = (name: string, help: string, of: (status: SyncStatus) => number) =>
     collected(name, help, [], (gauge) => {
       const status = sync();

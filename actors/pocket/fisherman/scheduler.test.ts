@@ -63,7 +63,11 @@ test('a gateway in another session is a warning only far from a session change, 
 
   const forger = await world.backend(async ({ headers }, response) => {
     const pinned = { 'relay-servicer': `${headers['relay-servicer']}` };
-    const real = await fetch(`${gateway}/v1/0021`, { method: 'POST', headers: pinned, body: '{"id":1,"method":"a"}' });
+    const real = await fetch(`${gateway}/v1/0021`, {
+      method: 'POST',
+      headers: pinned,
+      body: '{"id":1,"method":"status"}',
+    });
     const record = Buffer.from(real.headers.get('relay-record')!, 'base64');
     record[20]! ^= 1;
     response.writeHead(200, { 'relay-record': record.toString('base64') }).end(await real.text());

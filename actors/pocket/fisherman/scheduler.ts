@@ -162,8 +162,7 @@ export class Scheduler {
     const entry = this.#config.gateways.find((one) => one.application === application);
     if (entry === undefined) return undefined;
     const key = `${entry.url} ${entry.api_key}`;
-    if (!this.#gateways.has(key)) this.#gateways.set(key, new GatewayClient(entry, this.#options.clock));
-    return this.#gateways.get(key);
+    return this.#gateways.getOrInsertComputed(key, () => new GatewayClient(entry, this.#options.clock));
   }
 
   #drawTimes({ num_session_blocks }: Session): number[] {

@@ -1,9 +1,11 @@
 import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { quoteName } from '#actors/pocket/relay/wire/method-policy.ts';
-import { findRestricted } from '#actors/pocket/relay/wire/restricted-requests.ts';
+import { findRestricted, findRestrictedBelow } from '#actors/pocket/relay/wire/restricted-requests.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { BackendUrl } from '#runtime/io/http/upstream/backend-url.ts';
 import type { Rate } from '#runtime/util/rate-limiter.ts';
 import type { Account } from './accounts/account.ts';
+import type { GatewayStart } from './config.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import type { RateLimits } from './io/rate-limits.ts';
@@ -12,10 +14,23 @@ import type { RateLimits } from './io/rate-limits.ts';
 export class Admission {
   readonly #settings: Settings;
   readonly #rates: RateLimits;
+  /** The operator's own URLs, by service. No servicer checks what a request's path means below them. */
+  readonly #ownUrls = new Map<string, BackendUrl[]>();
 
   constructor(settings: Settings, rates: RateLimits) {
     this.#settings = settings;
     this.#rates = rates;
+  }
+
+  /** Call this whenever the settings were replaced. @param backends those of `gateway local`, as in `servicer.services` */
+  configure(backends: GatewayStart['backends']): void {
+    this.#ownUrls.clear();
+    const add = (service: string, urls: readonly string[]): void => {
+      const added = urls.filter(Boolean).map((url) => new BackendUrl(url));
+      this.#ownUrls.set(service, [...(this.#ownUrls.get(service) ?? []), ...added]);
+    };
+    for (const [name, { url, ws_url }] of Object.entries(backends)) add(name.split('/', 1)[0]!, [url, ws_url]);
+    for (const [name, { fallback_url }] of Object.entries(this.#settings.config.services)) add(name, [fallback_url]);
   }
 
   /**
@@ -48,7 +63,10 @@ export class Admission {
     if (callCount > max_batch_calls) throw gatewayError('GATEWAY_BATCH_TOO_LARGE', `The limit is ${max_batch_calls}.`);
     const violation = methods.findViolation(request) ?? clientMethods.findViolation(request);
     if (violation !== null) throw gatewayError('GATEWAY_METHOD_DENIED', violation);
-    const restricted = findRestricted(request, (name) => methods.lifts(name) || clientMethods.lifts(name));
+    const isLifted = (name: string): boolean => methods.lifts(name) || clientMethods.lifts(name);
+    let restricted = findRestricted(request, isLifted);
+    if (request.path !== '/')
+      for (const url of this.#ownUrls.get(service) ?? []) restricted ??= findRestrictedBelow(url, request, isLifted);
     if (restricted !== undefined) throw gatewayError('GATEWAY_METHOD_DENIED', explainRestriction(restricted, service));
   }
 
@@ -63,5 +81,5 @@ export class Admission {
 
 function explainRestriction(name: string, service: string): string {
   const quoted = quoteName(name);
-  return `${quoted} uses the backend's own accounts, administers it or shows its internals. To relay it, name it in gateway.services.${service}.allowed_methods, as in ["*", "/*", ${quoted}], or in --allow-methods of \`potoroo gateway local\`.`;
+  return `${quoted} is not known to read or to submit something already signed, so it may use the backend's accounts or administer it. To relay it, name it in gateway.services.${service}.allowed_methods, as in ["*", "/*", ${quoted}], or in --allow-methods of \`potoroo gateway local\`.`;
 }

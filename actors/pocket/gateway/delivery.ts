@@ -1,10 +1,10 @@
 import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { findMethodAccess } from '#actors/pocket/relay/wire/known-methods.ts';
 import type { HttpHeader, HttpResponse } from '#chain/relays/relay.ts';
 import type { CodedError } from '#runtime/errors.ts';
 import { isRead } from './core/read-calls.ts';
 import { routeOf } from './core/route-name.ts';
 import { type ErrorKind, isBackendError } from './core/rpc/error-kind.ts';
-import { isBuiltInRead } from './core/rpc/methods.ts';
 import type { CallResponse } from './core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from './core/settings.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
@@ -406,5 +406,5 @@ function kindOf({ method, path, rpc }: ParsedRequest): string {
   if (rpc.form !== 'json-rpc') return routeOf(method, path);
   if (rpc.callCount > 1) return `batch ${Math.round(Math.log2(rpc.callCount))}`;
   const name = rpc.calls[0]?.method ?? '';
-  return name.length <= 64 && isBuiltInRead(name) ? name : method;
+  return name.length <= 64 && findMethodAccess(name) === 'reads' ? name : method;
 }

@@ -31,8 +31,11 @@ test('a client gets the same response as if it called the service directly', asy
   const ids = batch.json.map(({ id }: { id: number }) => id);
   assert.deepEqual(ids, [3, 1, 1], 'order and repeated ids stay');
   three.reset(({ request, response }) => response.end(`${request.method} ${request.url}`));
-  const plain = await fetch(`${root}/v1/0021/some/path?a=b&api_key=${API_KEY}&c=d`, { method: 'DELETE' });
-  assert.equal(await plain.text(), 'DELETE /some/path?a=b&c=d');
+  const plain = await fetch(`${root}/v1/0021/some/path?a=b&api_key=${API_KEY}&c=d`, { method: 'POST' });
+  assert.equal(await plain.text(), 'POST /some/path?a=b&c=d');
+  const refused = await fetch(`${root}/v1/0021/some/path`, { method: 'DELETE' });
+  assert.match((await refused.json()).message, /"DELETE".*allowed_methods/);
+  assert.equal(three.received.length, 1);
 });
 
 test('concurrent requests are batched, and each gets its own response', async (t) => {

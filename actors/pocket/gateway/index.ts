@@ -69,6 +69,7 @@ async function open(context: GatewayContext) {
     supply.prepare?.(start);
     settings.replace(start.gateway);
     supply.configure(picker, start);
+    admission.configure(ownUrls === undefined ? {} : start.backends);
     if (start.gateway.applications.length === 0)
       log.warn('gateway.applications is empty, so every request is rejected');
   };

@@ -1,5 +1,5 @@
 import type { Gauge, Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
@@ -7,7 +7,7 @@ import { urlMetrics } from './own-urls/metrics.ts';
 import type { StakeForecast } from './stake-forecast.ts';
 
 export function gatewayMetrics(registry: Registry) {
-  const { collected, counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_gateway');
+  const { collected, counter, gauge, histogram, observed } = metricFactory(registry, 'potoroo_gateway');
   let countFilters = (): number => 0;
   let transport = { bufferedBytes: 0 };
   observed(
@@ -120,7 +120,7 @@ export type GatewayMetrics = ReturnType<typeof gatewayMetrics>;
 
 /** Returns the function that connects the gauges to their source. */
 function readinessGauges(registry: Registry): (source: () => Promise<ReadinessReport>) => void {
-  const { collected } = plainMetricFactory(registry, 'potoroo_gateway');
+  const { collected } = metricFactory(registry, 'potoroo_gateway');
   let report: (() => Promise<ReadinessReport>) | undefined;
   const define = (
     name: string,

@@ -22,11 +22,11 @@ export const serviceConfigSchema = z.strictObject({
   max_batch_calls: batchCallsSchema.optional().describe('Overrides gateway.max_batch_calls.'),
   max_compute_units: computeUnitsSchema.optional().describe('Overrides gateway.max_compute_units.'),
   allowed_methods: namePatternsSchema.describe(
-    'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"]. Those that sign with the accounts of a backend or administer it are relayed only if they are named: ["*", "/*", "eth_sendTransaction", "anvil_*"].',
+    'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"]. A method that is not known to read or to submit something already signed is relayed only if it is named, and so are administrative paths, DELETE, PUT and PATCH: ["*", "/*", "eth_sendTransaction", "anvil_*", "DELETE"].',
   ),
   denied_methods: namePatternsSchema.describe('Methods and paths that are never relayed: ["debug_*", "/genesis"].'),
   read_methods: namePatternsSchema.describe(
-    'Methods and paths that change nothing, in addition to the built-in ones. Only reads are retried and hedged.',
+    'Methods and paths that change nothing, in addition to the built-in ones. Only reads are retried and hedged. Such a method is also relayed without allowed_methods.',
   ),
   allowed_headers: z
     .array(z.string().regex(/^[0-9a-z_.-]{1,128}$/, 'must be a header name in lower case'))

@@ -18,7 +18,7 @@ import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts
 import type { CallOptions } from '#api/client/connection.ts';
 import type { ResponseSchema } from '#api/routes/route.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
-import { LedgerNode } from '#test/support/ledger-node.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
 import { LaggingBalancer } from '#test/support/relays/lagging-balancer.ts';
 import { recordsOf } from '#test/support/relays/relay-records.ts';
 import { Claimer } from './claimer.ts';
@@ -60,11 +60,11 @@ class CountingApi extends NodeApi {
 
 async function startChain(t: TestContext) {
   const server = await testServer();
-  const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
+  const ledger = await RealLedger.start(server.url, { schema: 'potoroo', genesis: GENESIS });
   const peers = healthyPeers();
-  peers.utility.submit = async (body) => submitReply(await ledger.submit(...submitted(body)));
+  peers.utility.submit = async (body) => submitReply(await ledger.trySubmit(...submitted(body)));
   Object.assign(peers.persistence, {
-    session: (request: SessionRequest) => ledger.persistence.ask('session', request),
+    session: (request: SessionRequest) => ledger.peer.ask('session', request),
   });
   const node = await startNode(peers, {}, server.url, '', parseGenesis(GENESIS).networkId);
   t.after(async () => {
@@ -80,7 +80,7 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
   const balancer = await LaggingBalancer.start(node.url, lagging.node.url);
   t.after(() => balancer.stop());
   const { params } = parseGenesis(GENESIS);
-  const { id } = await ledger.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
+  const { id } = await ledger.peer.ask('session', { application: app.address, service: '0001', height: 0n });
   const startMiner = async (name: string, sessionId = id, url = node.url) => {
     const api = new CountingApi({ url, address_file: '' });
     t.after(() => api.close());

@@ -97,10 +97,8 @@ export class Claimer {
     const claims = new Map(open.map((claim) => [keyOf(claim), claim]));
     const fines: Fines = new Map();
     const requests = new Map<string, Promise<unknown>>();
-    const once = <T>(key: string, request: () => Promise<T>): Promise<T> => {
-      if (!requests.has(key)) requests.set(key, request());
-      return requests.get(key) as Promise<T>;
-    };
+    const once = <T>(key: string, request: () => Promise<T>): Promise<T> =>
+      requests.getOrInsertComputed(key, request) as Promise<T>;
     const budget = new FeeBudget('claim', tip.params, (address) => this.#options.api.balance(address, tip.height));
     for (const { work, windows } of due) {
       const claim = claims.get(keyOf(work.earning));

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import { addSums, NO_EARNINGS, withNet, withSettled } from '#actors/pocket/relay/earnings/earnings.ts';
 import { stakedEntry } from '#actors/pocket/utility/testing/fixtures.ts';
@@ -9,6 +8,7 @@ import { ServiceChain } from '#actors/pocket/utility/testing/service-chain.ts';
 import { APP, OWNER, SERVICERS, STAKE } from '#actors/pocket/utility/testing/service-network.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { recordLog } from '#test/support/recorded-log.ts';
@@ -121,10 +121,10 @@ const markets: fc.Arbitrary<Market> = fc.record({
   revenueShare: fc.constantFrom(0, 3_333),
 });
 const units = fc.integer({ min: 1, max: 150 }).map(BigInt);
-const UNBIASED = { unbiased: true };
+const UNBIASED = { plugins: [fc.unbiased()] };
 
 test('a claim always gains, and one that was certain to gain is never skipped', async () => {
-  const property = fc.asyncProperty(markets, units, async (market, count) => {
+  const property = fc.property(markets, units, async (market, count) => {
     const { gain, session } = await settleOne(market, count);
     if (session.settle_height !== null) return assert.ok(gain() > 0n, `the claim gained ${gain()}`);
     assert.equal(gain(), 0n);
@@ -142,7 +142,7 @@ test('a claim always gains, and one that was certain to gain is never skipped', 
 });
 
 test('the pay, fees and fines add up to the change on the chain, whenever the miner is down', async () => {
-  const property = fc.asyncProperty(markets, units, fc.bigInt(11n, 19n), async (market, count, from) => {
+  const property = fc.property(markets, units, fc.bigInt(11n, 19n), async (market, count, from) => {
     await settleOne(market, count, true, (height) => height >= from && height < SETTLED);
   });
   await fc.assert(property, { ...UNBIASED, numRuns: 20 });

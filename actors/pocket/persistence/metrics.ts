@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20];
 
@@ -7,7 +7,7 @@ const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20]
 export type PersistenceMetrics = ReturnType<typeof persistenceMetrics>;
 
 export function persistenceMetrics(registry: Registry) {
-  const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_persistence');
+  const { counter, gauge, histogram } = metricFactory(registry, 'potoroo_persistence');
   const seconds = (name: string, help: string) => histogram(`${name}_seconds`, help, SECONDS);
   return {
     commitSeconds: seconds(

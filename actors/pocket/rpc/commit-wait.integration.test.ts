@@ -11,7 +11,6 @@ import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts
 import { Connection } from '#api/client/connection.ts';
 import { HEIGHT_HEADER } from '#api/routes/route.ts';
 import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
-import { joinHashes } from '#chain/encoding/hash-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { RESULT_COMMITTED, RESULT_EXPIRED } from '#chain/transactions/submission-codes.ts';
 import { transactionHash } from '#chain/transactions/transaction.ts';
@@ -47,9 +46,9 @@ let ledger = await startLedger();
 
 const admit: typeof peers.utility.submit = async (body) => {
   const all = submitted(body);
-  const refusals = await ledger.trySubmit(all);
+  const results = await ledger.trySubmit(...all);
   admitted += all.length;
-  return { hashes: joinHashes(all.map((bytes) => transactionHash(bytes))), refusals };
+  return submitReply(results);
 };
 
 async function start(config: Partial<RpcConfig> = {}): Promise<void> {
@@ -89,7 +88,7 @@ test('a commit is reported as the reads then show it, also when it is asked for 
   const { body, headers } = await during(post(request), () => ledger.advance());
   assert.deepEqual(body.committed, await node.query('tx', { hash: body.hash }));
   assert.deepEqual([body.code, Number(headers.get(HEIGHT_HEADER))], [0, body.committed.height]);
-  assert.deepEqual(await node.query('balance', { address: BOB.hex }), { balance: balance + 1 });
+  assert.deepEqual(await node.query('balance', { address: BOB.hex }), { balance: String(BigInt(balance) + 1n) });
   for (let block = 0; block < 3; block++) {
     const again = (await post(request)).body;
     assert.deepEqual([again.code, again.committed], [RESULT_COMMITTED, body.committed]);
@@ -121,7 +120,7 @@ test("behind the manual's nginx, a browser's requests share a connection and ski
     ledger.advance(),
   );
   assert.deepEqual(await send('/v1/query/tx', { hash }), committed);
-  assert.ok((await send('/v1/query/balance', { address: BOB.hex })).balance);
+  assert.ok((await send('/v1/query/balance', { address: BOB.hex })).balance > 0);
   assert.equal(handlers!.callCount(), 0);
   assert.deepEqual(await send('/v1/query/tx?general', { hash }), committed);
   assert.equal(handlers!.callCount(), 1);
@@ -229,7 +228,7 @@ test('waiting wallets leave the other limits alone, and free their places when t
   await during(Promise.allSettled(sendAll()), () => agent.destroy(), wallets);
   await until('the ends', async () => (await node.metrics.metrics()).includes(`{outcome="ended"} ${wallets}`));
   const meanwhile = async (): Promise<void> => {
-    assert.ok((await node.query('balance', { address: BOB.hex })).balance);
+    assert.ok((await node.query('balance', { address: BOB.hex })).balance > 0);
     const last = await post(transfer());
     assertOnlyAccepted(last);
     // A slow machine makes small blocks.

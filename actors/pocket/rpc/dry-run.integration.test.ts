@@ -73,7 +73,7 @@ async function compare(message: Message, expected = 'ok', rest: Partial<Unsigned
 }
 
 async function submit(bytes: Uint8Array): Promise<Partial<DryRun>> {
-  const [refusal] = await api.ledger.trySubmit([bytes]);
+  const refusal = (await api.ledger.trySubmit(bytes)).find(({ code }) => code !== 0);
   if (refusal !== undefined) {
     const cost = { total: 0n, fee: 0n, stateGrowth: 0n, serviceFee: 0n };
     return {

@@ -1,12 +1,12 @@
 import type { Registry } from 'prom-client';
 import type { StandbyStatus } from '#api/routes/node.ts';
-import { metricFactory, plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10];
 
 /** Metrics of the HTTP API. */
 export function rpcMetrics(registry: Registry) {
-  const { counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_rpc');
+  const { counter, gauge, histogram, observed } = metricFactory(registry, 'potoroo_rpc');
   const inWork = { count: 0 };
   observed('requests_in_work', 'Requests in flight.', () => inWork.count);
   return {

@@ -1,3 +1,4 @@
+// @built: it serves the page
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';

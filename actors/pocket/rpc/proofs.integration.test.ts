@@ -71,12 +71,12 @@ function verified({ status, text }: Answer): Proven {
   return verifyStateProof(parseStateProof(json), trust);
 }
 
-test('an account balance is proven at every retained height, where 0 means the latest', async () => {
+test('an account balance is proven at every retained height, by default the latest', async () => {
   const node = await start();
-  for (const height of [0n, 5n, 6n, 7n]) {
-    const answer = await node.post('/v1/proof/account', { address: someone.toUpperCase(), height: Number(height) });
+  for (const height of [undefined, 5, 6, 7]) {
+    const answer = await node.post('/v1/proof/account', { address: someone.toUpperCase(), height });
     const { value, header } = verified(answer);
-    const at = height === 0n ? HEIGHT : height;
+    const at = BigInt(height ?? HEIGHT);
     assert.equal(header.header.height, at);
     assert.deepEqual(value, { tree: 'account', account: { address: address(1), amount: 10n ** 25n + at } });
     assert.deepEqual(answer.body.decoded, { address: someone, amount: String(10n ** 25n + at) });

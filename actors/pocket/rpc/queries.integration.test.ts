@@ -6,10 +6,13 @@ import type postgres from 'postgres';
 import { Registry } from 'prom-client';
 import { migrateSchema, ROW_VERSION } from '#actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent } from '#actors/pocket/persistence/testing/harness.ts';
+import { getHolding } from '#api/routes/holders/explorer.ts';
+import { listTokenBalances } from '#api/routes/ibc.ts';
 import { type CommittedTx, listAccountTxs } from '#api/routes/transactions/transactions.ts';
 import { blockHash, bodyRoot, encodeHeader, type Header } from '#chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
 import { replayKey, signTransaction } from '#chain/transactions/transaction.ts';
 import { runCommand } from '#cli/testing/in-process.ts';
 import { systemClock } from '#runtime/clock.ts';
@@ -123,7 +126,7 @@ function certificate(height: number, hash: Uint8Array, signers = [ALICE]): Uint8
   return encodeQc({ height: BigInt(height), round: 2, step: STEP_COMMIT, blockHash: hash, signatures });
 }
 
-test('a block shows header, certificates and transactions; height 0 is the latest', async () => {
+test('a block shows header, certificates and transactions, by default of the latest', async () => {
   const node = await start();
   const { status, body } = await node.post('/v1/query/block', { height: 2 });
   assert.equal(status, 200);
@@ -161,13 +164,13 @@ test('a node started from a snapshot answers for earlier heights as a pruned nod
   await writer`update block set transactions = null, size_bytes = null where height = 3`;
   try {
     const node = await start();
-    const outcomeOf = async (route: string, height: number) => {
+    const outcomeOf = async (route: string, height?: number) => {
       const key = route === 'balance' ? { address: toHex(ALICE) } : {};
       const { status, body } = await node.post(`/v1/query/${route}`, { height, ...key });
       return status === 200 ? 200 : `${status} ${body.code} ${/from height (\d+) on/.exec(body.message)?.[1]}`;
     };
     for (const height of [1, 2]) assert.equal(await outcomeOf('balance', height), '410 HEIGHT_PRUNED 3');
-    for (const height of [0, 3, 4]) assert.equal(await outcomeOf('balance', height), 200);
+    for (const height of [undefined, 3, 4]) assert.equal(await outcomeOf('balance', height), 200);
     for (const route of ['block', 'block_txs']) {
       assert.equal(await outcomeOf(route, 1), '410 HEIGHT_PRUNED 4');
       assert.equal(await outcomeOf(route, 3), '410 HEIGHT_PRUNED 4');
@@ -345,7 +348,7 @@ test('a command refuses height 0, which the node would take for the latest', asy
 
 test('validators are listed as of a given height, with pagination', async () => {
   const node = await start();
-  const at = (height: number, rest = {}) => node.query('validators', { height, ...rest });
+  const at = (height?: number, rest = {}) => node.query('validators', { height, ...rest });
   const early = await at(2, { sort: 'asc' });
   const shown = ({ validators }: { validators: { address: string; staked_amount: string; paused_height: number }[] }) =>
     validators.map((one) => [one.address, one.staked_amount, one.paused_height]);
@@ -356,7 +359,7 @@ test('validators are listed as of a given height, with pagination', async () => 
   assert.deepEqual([early.total_validators, early.page, early.total_pages], [2, 1, 1]);
   const second = await at(2, { per_page: 1, page: 2 });
   assert.deepEqual([shown(second), second.total_pages], [[[toHex(BOB), String(RICH), -1]], 2], 'descending by default');
-  assert.deepEqual(shown(await at(0)), [[toHex(BOB), String(RICH), -1]], 'a validator that has unstaked is not listed');
+  assert.deepEqual(shown(await at()), [[toHex(BOB), String(RICH), -1]], 'a validator that has unstaked is not listed');
 
   const one = await node.post('/v1/query/validator', { address: toHex(ALICE).toUpperCase(), height: 3 });
   assert.deepEqual(one.body, {
@@ -393,16 +396,49 @@ test('a transaction is found by its case-insensitive hash, with its result and f
   assert.equal(early.body.tx.txMsg.fee.amount, '10000');
 });
 
-test('balances are exact integers, at any height', async () => {
+test('balances are exact strings, at any height', async () => {
   const node = await start();
-  const balance = (address: Uint8Array, height: number) =>
+  const balance = (address: Uint8Array, height?: number) =>
     node.post('/v1/query/balance', { address: toHex(address), height });
-  assert.equal((await balance(ALICE, 2)).text, `{"balance":${RICH}}`);
-  assert.deepEqual((await balance(ALICE, 3)).body, { balance: 5 });
-  assert.deepEqual((await balance(ALICE, 0)).body, { balance: 5 });
-  assert.deepEqual((await balance(BOB, 1)).body, { balance: 0 });
+  assert.equal((await balance(ALICE, 2)).text, `{"balance":"${RICH}"}`);
+  assert.deepEqual((await balance(ALICE, 3)).body, { balance: '5' });
+  assert.deepEqual((await balance(ALICE)).body, { balance: '5' });
+  assert.deepEqual((await balance(BOB, 1)).body, { balance: '0' });
   const account = await node.post('/v1/query/account', { address: `0x${toHex(ALICE).toUpperCase()}`, height: 1 });
   assert.deepEqual(account.body, { address: toHex(ALICE), coins: [{ amount: String(RICH), denom: 'upokt' }] });
+});
+
+test('a request that could mean two blocks is refused', async () => {
+  const node = await start();
+  for (const route of ['balance', 'account', 'balance_changes'])
+    refused(await node.post(`/v1/query/${route}`, { address: toHex(ALICE), height: 0 }), 400, 'INVALID_REQUEST');
+  const hash = (await node.query('block', { height: 1 })).block.block_header.block_hash;
+  refused(await node.post('/v1/query/block', { height: 2, hash }), 400, 'INVALID_REQUEST');
+});
+
+test("a pool's balance is its own in every route, and what a pool lacks is refused", async () => {
+  const node = await start();
+  const address = toHex(POOL_DAO);
+  for (const [height, amount] of [
+    [3, '10'],
+    [undefined, '30'],
+  ] as const) {
+    const at = { address, height };
+    const amounts = [
+      (await node.query('balance', at)).balance,
+      (await node.query('account', at)).coins[0].amount,
+      (await node.query('account_balances', { addresses: [toHex(BOB), address], height })).balances[1].amount,
+      (await node.post(listTokenBalances.path, at)).body.balances[0].amount,
+      (await node.post(getHolding.path, at)).body.balance,
+    ];
+    assert.deepEqual(amounts, Array(5).fill(amount));
+  }
+  assert.equal(
+    (await runCommand('query', 'balance', address, '--node', node.url, '--json')).stdout,
+    '{"balance":"30"}\n',
+  );
+  for (const route of ['query/balances', 'query/balance_changes', 'proof/account'])
+    refused(await node.post(`/v1/${route}`, { address }), 400, 'INVALID_REQUEST');
 });
 
 test('supply and parameters', async () => {

@@ -8,7 +8,7 @@ import { migrateSchema, withDatabase } from '#actors/pocket/persistence/testing/
 import { connect, type TestServer, testServer } from '#actors/pocket/persistence/testing/harness.ts';
 import { genesisText, send, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { toHex } from '#chain/encoding/hex.ts';
-import { LedgerNode } from '#test/support/ledger-node.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
 import { documentedQueries } from '#test/support/sql-page.ts';
 import { assertCursorsWork } from './testing/cursors.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
@@ -40,7 +40,7 @@ before(async () => {
     shared_buffers: '64MB',
   });
   const key = testKey(1);
-  await (await LedgerNode.start(server, 'sample', genesisText([key], []))).stop();
+  await (await RealLedger.start(server.url, { schema: 'sample', genesis: genesisText([key], []) })).stop();
   sql = connect(server.url);
   await migrateSchema(server.url, 'potoroo', RELEASED_MIGRATIONS);
   await sql`create extension pg_stat_statements`;
@@ -142,6 +142,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['account_txs', { address: addressOf(7), cursor: '5000-0' }, 4 * LOOKUP],
   ['account_txs', { address: NOBODY }, LOOKUP],
   ['address', { address: addressOf(7) }, LOOKUP],
+  ['recipient', { text: addressOf(7) }, 2 * LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],
   ['account_balances', { addresses: [addressOf(7), NOBODY], height: 3 }, 2 * LOOKUP],
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],

@@ -38,7 +38,7 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
   assert.deepEqual([first.session_height, first.session_number, first.servicers.length], [0, 0, 1]);
   assert.deepEqual(first.application.gateways, []);
   for (const [chain, height, code] of [
-    ['0002', 0, 'SESSION_APPLICATION_UNKNOWN'],
+    ['0002', undefined, 'SESSION_APPLICATION_UNKNOWN'],
     ['0001', 9, 'SESSION_UNKNOWN'],
   ] as const) {
     refused(await ask(chain, height), 404, code);

@@ -15,6 +15,7 @@ import { CodedError } from '#runtime/errors.ts';
 import { closeHttp, listenHttp } from '#runtime/io/http/listen.ts';
 import { buildCommit } from '#runtime/io/process/build-commit.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { getHttpStatus, RPC_ERRORS } from './errors.ts';
 import { ALL_ROUTES } from './testing/check-response.ts';
@@ -300,6 +301,26 @@ test('consensus waiting for its signer returns 503 with that reason, and health 
   assert.ok(reasons.includes(`consensus: CONSENSUS_STARTING: ${reason}`), reasons.join());
 });
 
+test('health keeps the protocol version and the prices while persistence is busy, and is not ready without them', async () => {
+  const peers = healthyPeers();
+  const params = Object.entries({ protocol_version: '4', max_state_bytes: '3200', state_byte_price: '40' });
+  const firstAnswer = Promise.withResolvers<object>();
+  peers.persistence.params = () => firstAnswer.promise;
+  const node = await start(peers);
+  const health = async () => (await node.get('/v1/health')).body;
+  assert.ok((await health()).reasons.includes('persistence: DEADLINE_EXCEEDED'));
+
+  // The answer comes too late for its own probe, and all later ones fail.
+  peers.persistence.params = failWith('MAILBOX_FULL', 'busy');
+  firstAnswer.resolve({ params, stateBytes: 100 });
+  const busy = await until('the late answer', async () => {
+    const found = await health();
+    return found.protocol_version !== undefined && found;
+  });
+  assert.deepEqual([busy.protocol_version, busy.state_size.bytes], [4, 100]);
+  assert.doesNotMatch(busy.reasons.join(), /persistence/);
+});
+
 test('health warns of configured peers that have not followed a relaunch', async () => {
   const peers = healthyPeers();
   peers.p2p.peers = async () => ({ self: { address: '' }, peers: [], otherNetworks: ['old-1', 'old-1', 'other'] });
@@ -477,7 +498,7 @@ test('the OpenAPI document describes every route', async () => {
   const hashes: { name: string; required: boolean }[] = body.paths['/v1/query/tx_hashes'].get.parameters;
   assert.deepEqual(Object.fromEntries(hashes.map(({ name, required }) => [name, required])), { from: true, to: true });
   const balance = body.paths['/v1/query/balance'].post.responses['200'].content['application/json'].schema;
-  assert.equal(balance.properties.balance.type, 'integer');
+  assert.equal(balance.properties.balance.type, 'string');
 });
 
 test('the error for a busy port names the port and the configuration key', async (t) => {

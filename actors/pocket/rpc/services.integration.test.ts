@@ -102,11 +102,11 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
 
   const { name, owner, methods, paid } = await post('query/service', { id: '0001', height: 21 });
   assert.deepEqual([name, owner, methods, paid], ['<b>"\\\'', GOVERNOR.hex, [{ name: 'eth_call', units: 3 }], '41999']);
-  const totals = async (list: string, heights: number[]) =>
+  const totals = async (list: string, heights: (number | undefined)[]) =>
     Promise.all(heights.map(async (height) => (await post(`query/${list}`, { height }))[`total_${list}`]));
   assert.deepEqual(await totals('reports', [10, 11, 20, 21]), [0, 1, 1, 0]);
   assert.deepEqual(await totals('report_cards', [20, 21, 27, 28]), [1, 2, 2, 1]);
-  assert.deepEqual([await totals('services', [1, 0]), await totals('gateways', [0])], [[1, 1], [1]]);
+  assert.deepEqual([await totals('services', [1, undefined]), await totals('gateways', [undefined])], [[1, 1], [1]]);
   await assertCursorsWork(node, 'services', 'services');
   await assertCursorsWork(node, 'reports', 'reports', { height: 11 });
   await assertCursorsWork(node, 'report_cards', 'report_cards', { height: 21 });

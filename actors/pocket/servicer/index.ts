@@ -22,7 +22,7 @@ import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 import { LocalRelayStore } from './relay-store.ts';
 import { answerStatus, readinessOf } from './status-routes.ts';
 import { PostHandler } from './transport/post-handler.ts';
-import { SocketServer } from './transport/socket-server.ts';
+import { isGatewayHandshake, SocketServer } from './transport/socket-server.ts';
 
 /** Starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(context: Context<ServicerProtocol, ServicerStart>) {
@@ -74,6 +74,7 @@ async function open(context: Context<ServicerProtocol, ServicerStart>) {
     {
       answer: async (request, body, exchange) => answerStatus(request, status) ?? posts.answer(request, body, exchange),
       refuse: (error) => posts.refuse(error),
+      isUpgrade: isGatewayHandshake,
     },
     log,
   );

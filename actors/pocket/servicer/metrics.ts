@@ -1,12 +1,12 @@
 import type { Registry } from 'prom-client';
 import type { Backend } from '#actors/pocket/relay/backend/backend.ts';
 import type { StakeStatus } from '#actors/pocket/relay/chain/stake-monitor.ts';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';
 
 export function servicerMetrics(registry: Registry) {
-  const { collected, counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_servicer');
+  const { collected, counter, gauge, histogram, observed } = metricFactory(registry, 'potoroo_servicer');
   const duration = histogram(
     'stage_duration_seconds',
     'Time that a batch spends in each stage: check, backend, record.',

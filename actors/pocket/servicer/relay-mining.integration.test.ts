@@ -22,7 +22,7 @@ import { sha256 } from '#wasm/hash/hash.ts';
 import { ServedSession } from './core/served-session.ts';
 
 const TENTH = encodeTarget(BASE_TARGET / 10n);
-const PRICES = { compute_units: 2, methods: [{ name: 'debug_trace', units: 50 }], target: '' };
+const PRICES = { compute_units: 2, methods: [{ name: 'debug_traceCall', units: 50 }], target: '' };
 /** The session of height 20 is claimed from this height on. */
 const CLAIM_OPEN = 31;
 
@@ -117,8 +117,8 @@ test("the gateway pays the service's prices up to its limit, and the servicer re
   const servicer = await world.servicer(1, backend);
   const gateway = await world.gateway({ max_compute_units: 52 });
   const post = (body: string) => fetch(`${gateway}/v1/0021`, { method: 'POST', body });
-  for (const method of ['eth_call', 'debug_trace']) assert.equal((await post(callOf(method))).status, 200);
-  const refused = await post(`[${callOf('debug_trace')},${callOf('debug_trace')}]`);
+  for (const method of ['eth_call', 'debug_traceCall']) assert.equal((await post(callOf(method))).status, 200);
+  const refused = await post(`[${callOf('debug_traceCall')},${callOf('debug_traceCall')}]`);
   assert.match(await refused.text(), /GATEWAY_PRICE_TOO_HIGH.*It costs 100, and the limit is 52/);
   const underpaid = await postBatch(servicer, batchOfPaths(world, servicer.key, ['/']));
   assert.deepEqual(underpaid.codes, [ANSWER.UNITS_TOO_LOW]);
@@ -132,8 +132,8 @@ test("opening a socket and each message on it cost the service's prices, up to t
   const opened = await sender.openSocket(route, { path: '/', headers: [] }, { timeoutMs: 30_000 });
   assert.ok('socket' in opened);
   const sendText = (text: string) => opened.socket.send({ data: Buffer.from(text), isBinary: false });
-  assert.equal(await sendText(callOf('debug_trace')), null);
-  const failure = await sendText(`[${callOf('debug_trace')},${callOf('debug_trace')}]`);
+  assert.equal(await sendText(callOf('debug_traceCall')), null);
+  const failure = await sendText(`[${callOf('debug_traceCall')},${callOf('debug_traceCall')}]`);
   assert.deepEqual(failure, { reason: 'GATEWAY_PRICE_TOO_HIGH', mayBeDone: false });
   assert.deepEqual(await readLoggedUnits(servicer), [2n, 50n]);
 });

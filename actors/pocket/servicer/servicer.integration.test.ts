@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { afterEach, beforeEach, test } from 'node:test';
+import { WebSocket } from 'ws';
 import { RelayLog } from '#actors/pocket/miner/io/relay-log.ts';
 import { signBatch } from '#chain/relays/batch-signature.ts';
 import {
@@ -228,4 +231,10 @@ test('readiness is reported by service without naming a backend, and HEAD is ans
   const backend = { state: 'down', cause: 'ECONNREFUSED', calls: 0, streams: 0 };
   assert.deepEqual(JSON.parse(text).services['0099'], { ready: false, backend });
   assert.doesNotMatch(text, /127\.0\.0\.1|secret/);
+});
+
+test('a WebSocket handshake on any path but that of relays is answered as an ordinary request', async () => {
+  const [, response] = await once(new WebSocket(`${servicer.url}/v1/ready`), 'unexpected-response');
+  assert.ok('services' in ((await json(response)) as object));
+  response.socket?.destroy();
 });

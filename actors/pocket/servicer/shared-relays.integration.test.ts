@@ -60,7 +60,7 @@ test('relayers share duplicate detection and allowance, and refuse while Valkey 
   ]);
   assert.deepEqual(reached.sort(), ['/a', '/b', '/c', '/cut', '/d']);
   for (const key of (await valkey.command('keys', '*')) as string[])
-    assert.ok(Number(await valkey.command('ttl', key)) > 0, key);
+    assert.ok(Number(await valkey.command('ttl', key)) > 2 * 86_400, `${key} survives a clock step of a day`);
 });
 
 test('one miner claims all relays, even with full memory, and another takes over with the same claim', {

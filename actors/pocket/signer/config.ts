@@ -44,6 +44,8 @@ export interface SignerStart {
   networkId: string;
   /** The genesis validator set. */
   validators: readonly Validator[];
+  /** The home's mark of an unused key, which ends once there is a record. */
+  unusedKeyMark?: string;
   /** Passwords to try if the key file is encrypted and no password_file is configured. */
   passwords?: readonly string[];
 }

@@ -19,7 +19,7 @@ export const SIGNER_ERRORS = {
   SIGNER_RECORD_EXPORTED:
     'The safety record was exported, so this home follows the chain without signing. `potoroo signer import` or `potoroo signer accept` lets it sign again.',
   SIGNER_RECORD_INCOMPLETE:
-    "The home was set up or restored with an existing key but no safety record, so it follows the chain without signing. Import the old home's record, or run `potoroo signer accept`.",
+    "The home has a key that it did not create, or has lost the key's safety record, so it follows the chain without signing. Import the old home's record, or run `potoroo signer accept`.",
   SIGNER_RECORD_MISSING: 'There is no safety record at this path, so nothing was signed from it.',
   SIGNER_RECORDS_CONTRADICT:
     'Two records of one key contain different messages for the same step. Two signers used the key at the same time.',
@@ -36,17 +36,18 @@ export const SIGNER_ERRORS = {
   SIGNER_VOTERS_FORGOTTEN: 'The signer no longer has the validator set of that height.',
   SIGNER_UNREACHABLE:
     'The remote signer is not connected. The node keeps reconnecting and retries its requests. Check that `potoroo signer serve` is running and allows this node.',
+  SIGNER_PEER_GUESSABLE:
+    "A peer ID in --allow or signer.remote has a private key that anyone can guess, such as the number 1. Replace it with the ID that `potoroo signer id` prints on the other side's home.",
   SIGNER_KEY_CHANGED:
     'The remote signer reconnected with a different validator key. If that is intended, restart the node.',
   SIGNER_OUTDATED:
-    'The remote signer runs release 0.8.0 or earlier, or signer.remote is not the address of a signer. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
+    'The remote signer runs a release before 2.0.0, or signer.remote is not the address of a signer. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
   SIGNER_LINK_MALFORMED: 'The node and the remote signer run incompatible versions.',
   SIGNER_LINK_NETWORK: 'The node and the remote signer belong to different networks.',
   SIGNER_LINK_REPLACED:
-    'Another node took over the connection to the remote signer. Give each node its own signer.remote_key_file. A signer of release 1.0.0 keeps only one connection, so upgrade it before you add a standby.',
+    'Another node took over the connection to the remote signer. Give each node its own signer.remote_key_file.',
   SIGNER_STANDBY: 'The remote signer serves another node of this validator. This node follows the chain as a standby.',
-  SIGNER_NO_STANDBY:
-    'A handover needs a remote signer of release 2.0.0 or later that lists at least two nodes in --allow.',
+  SIGNER_NO_STANDBY: 'A handover needs a remote signer that lists at least two nodes in --allow.',
   SIGNER_STANDBY_NOT_READY:
     'No standby is in sync and connected to a quorum of the validators, so the node stays active. Run `potoroo status` on the standby.',
   SIGNER_NO_ACTIVE_NODE:

@@ -1,11 +1,11 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 /** The metrics of a signer. */
 export type SignerMetrics = ReturnType<typeof signerMetrics>;
 
 export function signerMetrics(registry: Registry) {
-  const { counter, histogram } = plainMetricFactory(registry, 'potoroo_signer');
+  const { counter, histogram } = metricFactory(registry, 'potoroo_signer');
   return {
     signatures: counter(
       'signatures',
@@ -31,7 +31,7 @@ export function signerMetrics(registry: Registry) {
 export type ServerMetrics = ReturnType<typeof signerServerMetrics>;
 
 export function signerServerMetrics(registry: Registry) {
-  const { counter } = plainMetricFactory(registry, 'potoroo_signer');
+  const { counter } = metricFactory(registry, 'potoroo_signer');
   return {
     takeovers: counter(
       'takeovers',
@@ -45,7 +45,7 @@ export function signerServerMetrics(registry: Registry) {
 export type RemoteMetrics = ReturnType<typeof remoteSignerMetrics>;
 
 export function remoteSignerMetrics(registry: Registry) {
-  const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_signer_remote');
+  const { counter, gauge, histogram } = metricFactory(registry, 'potoroo_signer_remote');
   return {
     connected: gauge('connected', '1 while the remote signer is connected. While it is 0, this validator cannot sign'),
     active: gauge('active', '1 while the remote signer serves this node, and 0 on a standby'),

@@ -6,7 +6,7 @@ import { seedOf } from '#actors/pocket/persistence/testing/harness.ts';
 import { addressOf } from '#chain/encoding/address.ts';
 import { compareBytes, toHex } from '#chain/encoding/hex.ts';
 import { encodeDelegator, MAX_ENTRIES, MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
-import type { LedgerNode } from '#test/support/ledger-node.ts';
+import type { RealLedger } from '#test/support/real-ledger.ts';
 import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { BlockSpace } from './core/ledger/block-space.ts';
 import { DelegatorOverlay } from './core/ledger/overlays/delegator-overlay.ts';
@@ -42,32 +42,32 @@ function largeDelegators(): ReturnType<DelegatorOverlay['changes']> {
   }));
 }
 
-async function read({ persistence }: LedgerNode) {
+async function read({ peer }: RealLedger) {
   const stakes = { validators: [VALIDATOR.hex], delegators: HOLDERS.map(({ hex }) => hex), referenda: [], block: null };
-  const reply = await persistence.ask('read', { ...NO_KEYS, at: null, stakes });
+  const reply = await peer.ask('read', { ...NO_KEYS, at: null, stakes });
   return { stakes: reply.stakes!, stateBytes: reply.stateBytes };
 }
 
 test('a proposer ignores the budget of weight, and names hundreds of large delegators', async (t) => {
-  const leader = await database.startNode('leader', GENESIS);
-  let replica = await database.startNode('replica', GENESIS);
+  const leader = await database.startLedger('leader', GENESIS);
+  let replica = await database.startLedger('replica', GENESIS);
   const restart = async (): Promise<void> => {
     await database.stop(replica);
-    replica = await database.startNode('replica', GENESIS);
+    replica = await database.startLedger('replica', GENESIS);
   };
   t.mock.method(BlockSpace.prototype, 'take', () => undefined);
   t.mock.method(DelegatorOverlay.prototype, 'changes', largeDelegators, { times: 2 });
-  await leader.submit(signMessage(profileOf(VALIDATOR), VALIDATOR));
+  await leader.trySubmit(signMessage(profileOf(VALIDATOR), VALIDATOR));
   await leader.decide(replica);
 
   const withdrawals = HOLDERS.slice(0, 64).map((key) => ({ ...withdrawOf(key, VALIDATOR), signer: VALIDATOR.address }));
-  await leader.submit(signMessage(batchMessageOf(VALIDATOR, withdrawals), VALIDATOR));
+  await leader.trySubmit(signMessage(batchMessageOf(VALIDATOR, withdrawals), VALIDATOR));
   const decode = t.mock.method(DelegatorOverlay.prototype, 'decode');
   assert.equal((await leader.decide(replica)).length, 1);
   assert.equal(decode.mock.callCount(), 2, 'each node decodes only the delegator at which the batch fails');
   decode.mock.restore();
 
-  await leader.submit(...HOLDERS.map((key) => signMessage(delegateOf(key, VALIDATOR, POKT), key)));
+  await leader.trySubmit(...HOLDERS.map((key) => signMessage(delegateOf(key, VALIDATOR, POKT), key)));
   const lost = t.mock.method(HeldValues.prototype, 'hold', () => 'of an earlier incarnation');
   await assert.rejects(leader.decide(), { code: 'BLOCK_NOT_STAGED' });
   lost.mock.restore();
@@ -77,7 +77,7 @@ test('a proposer ignores the budget of weight, and names hundreds of large deleg
   assert.equal(inSteps.mock.callCount(), 2);
   // A start reads the saved proposal, and hashes it at once.
   await restart();
-  for (const node of [leader, replica]) await node.persistence.ask('commit', decision.commit);
+  for (const node of [leader, replica]) await node.peer.ask('commit', decision.commit);
   await restart();
   const state = await read(leader);
   assert.equal(state.stakes.bonds.found[0]!.positions, HOLDERS.length);

@@ -21,13 +21,13 @@ const GENESIS = genesisText(
 );
 
 const database = await testDatabase();
-const start = (schema: string) => database.startNode(schema, GENESIS);
+const start = (schema: string) => database.startLedger(schema, GENESIS);
 
 test('a transaction above its maximum fee is refused, and leaves the mempool when a fee or the price of growth rises', async () => {
   const [proposer, follower] = [await start('proposer'), await start('follower')];
-  const codesOf = async (...all: Uint8Array[]) => (await follower.submit(...all)).map(({ code }) => code);
+  const codesOf = async (...all: Uint8Array[]) => (await follower.trySubmit(...all)).map(({ code }) => code);
   const govern = async (message: Message, pending: number): Promise<void> => {
-    await proposer.submit(signMessage(message, OWNER));
+    await proposer.trySubmit(signMessage(message, OWNER));
     assert.equal((await proposer.decide(follower)).length, 1);
     await until('the drop', async () => (await follower.pending()) === pending);
   };
@@ -38,10 +38,10 @@ test('a transaction above its maximum fee is refused, and leaves the mempool whe
   const low = send(ALICE, OWNER.address, 1n, 'd', { maxFee: FEE - 1n });
   assert.deepEqual(await codesOf(toOwner, ...toNew, ...unlimited, low), [0, 0, 0, 0, 0, 331]);
 
-  const { stateBytes } = await proposer.persistence.ask('params', { at: null });
+  const { stateBytes } = await proposer.peer.ask('params', { at: null });
   await govern(changeOf('max_state_bytes', 2 * stateBytes, OWNER), 3);
   assert.deepEqual(await codesOf(toOwner, ...toNew), [35, 331, 331]);
-  assert.match((await follower.submit(toNew[0]!))[0]!.message, /including \d+ for the growth .* max_fee is 10005/);
+  assert.match((await follower.trySubmit(toNew[0]!))[0]!.message, /including \d+ for the growth .* max_fee is 10005/);
 
   await govern(changeOf('message_send_fee', FEE + 1n, OWNER), 2);
   assert.deepEqual(await codesOf(toOwner, ...unlimited), [331, 35, 35]);
@@ -58,7 +58,7 @@ test("SQL has memos, maximum fees and amounts, and the manual's query finds the 
     send(ALICE, OWNER.address, 9n, '4', { memo: 'user 17' }),
     signMessage(changeOf('message_send_fee', 1n, OWNER), OWNER, { memo: 'cheaper' }),
   ];
-  await node.submit(...transactions);
+  await node.trySubmit(...transactions);
   await node.decide();
   const sql = connect(database.urlOf('deposits'), 'deposits');
   const rowsOf = async (query: string) => [...(await sql.unsafe(query).values())];

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 /** From half a millisecond (an empty block) to ten seconds (the deadline of consensus). */
 const SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
@@ -7,7 +7,7 @@ const SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1
 export type UtilityMetrics = ReturnType<typeof utilityMetrics>;
 
 export function utilityMetrics(registry: Registry) {
-  const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo');
+  const { counter, gauge, histogram } = metricFactory(registry, 'potoroo');
   return {
     transactions: gauge('mempool_transactions', 'Transactions in the mempool'),
     weight: gauge(

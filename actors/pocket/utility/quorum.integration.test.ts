@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { activeValidators, isQuorumOf, validatorSet } from '#chain/consensus/validators.ts';
 import { voteWeightInForce } from '#chain/consensus/voting-rules.ts';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
 import { signerOf } from '#chain/transactions/message-codecs.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { until } from '#test/support/command.ts';
 import { prepareTransaction } from './core/ledger/prepared-transaction.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf } from './testing/chain.ts';
@@ -61,7 +61,7 @@ function offer(chain: HolderChain, messages: Message[], absent: TestKey[] = [OFF
   return offered.map((one) => transactions.includes(one));
 }
 
-test("no sequence of an honest proposer's blocks takes the quorum", () => {
+test("no sequence of an honest proposer's blocks takes the quorum", async () => {
   const validator = fc.constantFrom(...VALIDATORS, OFFLINE);
   const running = fc.constantFrom(FIRST, SECOND, THIRD);
   const amount = fc.constantFrom(4n, 6n, 10n, 30n).map((units) => units * UNIT);
@@ -90,7 +90,7 @@ test("no sequence of an honest proposer's blocks takes the quorum", () => {
       assert.ok(isQuorumOf(validatorSet(set), [FIRST, SECOND, THIRD, NEWCOMER]), `halt at height ${chain.height}`);
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 30 * Number(process.env.RUNS ?? 1) });
+  await fc.assert(property, { numRuns: 30 * Number(process.env.RUNS ?? 1) });
 });
 
 test('a late validator delays a pause only until it is in a certificate again', () => {
@@ -141,9 +141,9 @@ function signed(message: Message): Uint8Array {
 }
 
 test('a node refuses what would halt the chain or lose funds, and keeps what it has accepted', async (t) => {
-  const node = await database.startNode('quorum', holderGenesis(PARAMS, NETWORK));
+  const node = await database.startLedger('quorum', holderGenesis(PARAMS, NETWORK));
   const verdicts = async (...messages: Message[]) =>
-    (await node.submit(...messages.map(signed))).map(({ message }) => message.split(':')[0] || 'ok');
+    (await node.trySubmit(...messages.map(signed))).map(({ message }) => message.split(':')[0] || 'ok');
   const lost = sendOf(HOLDER, REFERENDUM.address);
   const grant = {
     type: 'utility.MessageDaoTreasury',
@@ -178,7 +178,7 @@ test('a node refuses what would halt the chain or lose funds, and keeps what it 
     actorMessageOf('Unstake', THIRD),
   ];
   assert.deepEqual(new Set(await verdicts(...halting)), new Set(['QUORUM_AT_RISK']));
-  const ask = t.mock.method(node.persistence, 'ask');
+  const ask = t.mock.method(node.peer, 'ask');
   assert.deepEqual(await verdicts(delegateOf(HOLDER, OFFLINE, POKT)), ['ok']);
   assert.deepEqual(
     ask.mock.calls.map((call) => call.arguments[0]),

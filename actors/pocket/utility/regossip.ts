@@ -68,7 +68,7 @@ export class Regossip {
   onPeersChanged(addresses: readonly Uint8Array[]): void {
     const before = this.#peers;
     this.#peers = new Set(addresses.map(toHex));
-    if (this.#cancelConnect !== null || [...this.#peers].every((address) => before.has(address))) return;
+    if (this.#cancelConnect !== null || this.#peers.isSubsetOf(before)) return;
     const delayMs = Math.max(SETTLE_MS, this.#nextConnectMs - this.#clock.monotonicMs());
     this.#cancelConnect = this.#clock.after(delayMs, () => {
       this.#cancelConnect = null;

@@ -26,7 +26,7 @@ const GENESIS = genesisText(
 );
 
 const database = await testDatabase();
-const start = (schema: string) => database.startLedger(schema, GENESIS, 1);
+const start = (schema: string) => database.startLedger(schema, GENESIS, { interval: 1 });
 
 it('relays are claimed, proved and paid on the real database, also after a restart or from a snapshot at any moment', async () => {
   let ledger = await start('first');

@@ -14,7 +14,7 @@ import {
   transactionHash,
 } from '#chain/transactions/transaction.ts';
 import { until } from '#test/support/command.ts';
-import type { LedgerNode } from '#test/support/ledger-node.ts';
+import type { RealLedger } from '#test/support/real-ledger.ts';
 import { sign } from '#wasm/ed25519/ed25519.ts';
 import { prepareTransaction } from './core/ledger/prepared-transaction.ts';
 import { doubleSign } from './testing/chain.ts';
@@ -41,11 +41,12 @@ const SIGNED = encodeTransaction({
 const altered = (changes: object): Uint8Array =>
   encodeTransaction({ ...decodeTransaction(SIGNED), ...changes } as Transaction);
 
-const codesOf = async (node: LedgerNode, ...all: Uint8Array[]) => (await node.submit(...all)).map(({ code }) => code);
+const codesOf = async (node: RealLedger, ...all: Uint8Array[]) =>
+  (await node.trySubmit(...all)).map(({ code }) => code);
 
 const database = await testDatabase();
 
-function start(schema: string, protocol_version = 6): Promise<LedgerNode> {
+function start(schema: string, protocol_version = 6): Promise<RealLedger> {
   const entries = {
     protocol_version,
     address_prefix: 'acme',
@@ -53,10 +54,10 @@ function start(schema: string, protocol_version = 6): Promise<LedgerNode> {
     allow_v1_transactions: true,
     params: { acl_owner: ALICE.hex },
   };
-  return database.startNode(schema, genesisText([LEADER], [[ALICE, 1_000_000n]], entries));
+  return database.startLedger(schema, genesisText([LEADER], [[ALICE, 1_000_000n]], entries));
 }
 
-async function assertInvalidInBlock(node: LedgerNode, bytes: Uint8Array, message: RegExp): Promise<void> {
+async function assertInvalidInBlock(node: RealLedger, bytes: Uint8Array, message: RegExp): Promise<void> {
   const { header } = decodeBlock((await node.propose()).block);
   const block = encodeBlock({ header: { ...header, bodyRoot: bodyRoot([bytes]) }, transactions: [bytes] });
   await assert.rejects(node.execute(block), { code: 'BLOCK_INVALID', message });

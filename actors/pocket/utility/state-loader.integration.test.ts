@@ -4,7 +4,7 @@ import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { DELEGATORS_PER_STEP } from '#chain/state/delegation/delegator.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { signedPart, signTransaction } from '#chain/transactions/transaction.ts';
-import type { LedgerNode } from '#test/support/ledger-node.ts';
+import type { RealLedger } from '#test/support/real-ledger.ts';
 import { prepareTransaction } from './core/ledger/prepared-transaction.ts';
 import { ledgerRules, rulesAt } from './core/ledger/rules.ts';
 import { readForTrial } from './core/reads/views.ts';
@@ -27,15 +27,11 @@ const GENESIS = genesisText([validator], [[servicer, STAKE]], {
 const database = await testDatabase();
 
 /** Calls `afterRead` between each reply to `read` and its use. Returns the heights read, with null for a refusal. */
-function watchReads(
-  t: TestContext,
-  { persistence }: LedgerNode,
-  afterRead?: () => Promise<unknown>,
-): (bigint | null)[] {
-  const { ask } = persistence;
+function watchReads(t: TestContext, { peer }: RealLedger, afterRead?: () => Promise<unknown>): (bigint | null)[] {
+  const { ask } = peer;
   const heights: (bigint | null)[] = [];
   let isNested = false;
-  t.mock.method(persistence, 'ask', async (type: 'read', body: never) => {
+  t.mock.method(peer, 'ask', async (type: 'read', body: never) => {
     if (type !== 'read' || isNested) return ask(type, body);
     const at = heights.push(null) - 1;
     const reply = await ask(type, body);
@@ -49,9 +45,9 @@ function watchReads(
 }
 
 /** At height 1. Its mempool hears of no later commit, so only the loader can notice one. */
-async function startHolders(schema: string): Promise<LedgerNode> {
-  const node = await database.startNode(schema, holderGenesis());
-  await node.submit(signMessage(profileOf(A), A));
+async function startHolders(schema: string): Promise<RealLedger> {
+  const node = await database.startLedger(schema, holderGenesis());
+  await node.trySubmit(signMessage(profileOf(A), A));
   await node.decide();
   node.deliversEvents = false;
   return node;
@@ -67,14 +63,13 @@ test('the pages of a view are of one block, or the view is refused', async (t) =
   const transactions = [...otherDelegators, ALICE].map((one) =>
     prepareTransaction(signMessage(withdrawOf(one, A, BOB), BOB)),
   );
-  const load = (at: Uint8Array | null) =>
-    loadState(node.persistence, at, readForTrial(transactions, { rules, height: 2n }));
-  await node.submit(signMessage(delegateOf(ALICE, A, POKT), ALICE));
+  const load = (at: Uint8Array | null) => loadState(node.peer, at, readForTrial(transactions, { rules, height: 2n }));
+  await node.trySubmit(signMessage(delegateOf(ALICE, A, POKT), ALICE));
   const { commit } = await node.propose();
   const staged = await load(commit.blockHash);
   assert.equal(staged.view.stakes!.delegators.found.length, 1);
 
-  const heights = watchReads(t, node, () => node.persistence.ask('commit', commit));
+  const heights = watchReads(t, node, () => node.peer.ask('commit', commit));
   await assert.rejects(
     load(null),
     { code: 'PARENT_UNKNOWN' },
@@ -87,7 +82,7 @@ test('the pages of a view are of one block, or the view is refused', async (t) =
 test('admission starts again if a commit comes between the tip and its forecast', async (t) => {
   const node = await startHolders('once');
   const heights = watchReads(t, node, async () => heights.length === 1 && node.decide());
-  const [result] = await node.submit(signMessage(delegateOf(ALICE, A, POKT), ALICE));
+  const [result] = await node.trySubmit(signMessage(delegateOf(ALICE, A, POKT), ALICE));
   assert.equal(result!.code, 0, result!.message);
   assert.deepEqual(heights, [1n, null, 2n, 2n]);
 });
@@ -97,28 +92,28 @@ test('if a commit follows every read, what needs one read succeeds, and the rest
   const heights = watchReads(t, node, () => node.decide());
   const delegation = signMessage(delegateOf(ALICE, A, POKT), ALICE);
   assert.equal((await node.dryRun(signedPart(delegation))).height, 1n);
-  assert.equal((await node.submit(send(ALICE, BOB.address, 1n, 'a')))[0]!.code, 0);
+  assert.equal((await node.trySubmit(send(ALICE, BOB.address, 1n, 'a')))[0]!.code, 0);
   assert.deepEqual(heights, [1n, 2n]);
-  await assert.rejects(node.submit(delegation), { code: 'INTAKE_FULL' });
+  await assert.rejects(node.trySubmit(delegation), { code: 'INTAKE_FULL' });
 });
 
 test('a block of plain transfers makes one read, also with IBC', async (t) => {
-  const node = await database.startNode('plain', ibcGenesis(NETWORK));
-  await node.submit(send(app, servicer.address, 1n, 'a'), send(servicer, validator.address, 1n, 'b'));
+  const node = await database.startLedger('plain', ibcGenesis(NETWORK));
+  await node.trySubmit(send(app, servicer.address, 1n, 'a'), send(servicer, validator.address, 1n, 'b'));
   const heights = watchReads(t, node);
   assert.equal((await node.decide()).length, 2);
   assert.deepEqual(heights, [0n]);
 });
 
 test('a proof is admitted although the mempool has not learned of the block that opens its window', async () => {
-  const node = await database.startNode('proofs', GENESIS);
+  const node = await database.startLedger('proofs', GENESIS);
   const accept = async (message: Message, validUntilHeight: bigint): Promise<void> => {
     const { bytes } = signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight }, servicer.seed);
-    const [result] = await node.submit(bytes);
+    const [result] = await node.trySubmit(bytes);
     assert.equal(result!.code, 0, result!.message);
   };
   const seat = { application: app.address, service: '0001' };
-  const { id: sessionId } = await node.persistence.ask('session', { ...seat, height: 0n });
+  const { id: sessionId } = await node.peer.ask('session', { ...seat, height: 0n });
   const served = serve({ ...seat, sessionHeight: 0n, sessionId }, { servicer, gateway: app }, Array(20).fill(1n));
   for (let height = 1; height <= 15; height++) {
     await node.decide();
@@ -126,6 +121,6 @@ test('a proof is admitted although the mempool has not learned of the block that
   }
   node.deliversEvents = false;
   await node.decide();
-  const { blockHash } = await node.persistence.ask('tip', {});
+  const { blockHash } = await node.peer.ask('tip', {});
   await accept(served.prove(blockHash, servicer), 21n);
 });

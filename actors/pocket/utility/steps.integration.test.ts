@@ -47,12 +47,12 @@ test('refusals count as work, and each transaction keeps its own result across s
 });
 
 test('each step reads only its own payers and replay keys', async (t) => {
-  const node = await database.startNode('ranges', VERSION_5);
+  const node = await database.startLedger('ranges', VERSION_5);
   const committed = send(ALICE, A.address, 1n, 'committed');
-  await node.submit(committed);
+  await node.trySubmit(committed);
   await node.decide();
   const read = t.mock.method(ChainState.prototype, 'lookUp');
-  const results = await node.submit(...batchesOf(40), committed, send(testKey(200), A.address, 1n, 'unfunded'));
+  const results = await node.trySubmit(...batchesOf(40), committed, send(testKey(200), A.address, 1n, 'unfunded'));
   assert.deepEqual(
     results.map(({ code }) => code),
     [...Array(40).fill(0), 95, 41],
@@ -106,11 +106,13 @@ test('after a repeated restart, requests share no batch for a minute, so a crash
 });
 
 test('a journal from before limits counted weight is restored and committed whole', async () => {
-  const earlier = await database.startNode('overweight', VERSION_5);
-  await earlier.submit(...batchesOf(6));
+  const earlier = await database.startLedger('overweight', VERSION_5);
+  await earlier.trySubmit(...batchesOf(6));
   await database.stop(earlier);
-  const node = await database.startNode('overweight', VERSION_5, { max_transactions: 100, max_per_sender: 10 });
-  const results = await node.submit(send(ALICE, A.address, 1n, 'more'), send(A, ALICE.address, 1n, 'first'));
+  const node = await database.startLedger('overweight', VERSION_5, {
+    utility: { max_transactions: 100, max_per_sender: 10 },
+  });
+  const results = await node.trySubmit(send(ALICE, A.address, 1n, 'more'), send(A, ALICE.address, 1n, 'first'));
   assert.deepEqual(
     results.map(({ code }) => code),
     [212, 0],

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { connect } from '#actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
 import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
@@ -9,6 +8,7 @@ import { hasControlCharacter } from '#chain/encoding/text.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { assertHistoriesAddUp } from '#test/contracts/sql/views.ts';
 import { doubleSign, editOf, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
@@ -134,7 +134,7 @@ function genesisOf({ genesisUrl, genesisTime, voteWeight, unstakingBlocks }: Gen
 async function commitEveryMessage(odd: OddValues): Promise<void> {
   const schema = `chain_${++schemas}`;
   const url = database.urlOf(schema);
-  const node = await database.startNode(schema, genesisOf(odd));
+  const node = await database.startLedger(schema, genesisOf(odd));
   const sql = connect(url, schema);
   const api = await startNode(healthyPeers(), {}, { url, schema });
   const sent: Uint8Array[] = [];
@@ -144,7 +144,7 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     return signMessage(message, by, { nonce: odd.nonce, ...binding });
   };
   const commit = async (...transactions: Uint8Array[]): Promise<void> => {
-    for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
+    for (const { code, message } of await node.trySubmit(...transactions)) assert.equal(code, 0, message);
     sent.push(...(await node.decide()));
     height++;
   };
@@ -194,14 +194,14 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
 
     await advanceTo(10n);
     const seat = { application: app.address, service: odd.chains[0]! };
-    const { id } = await node.persistence.ask('session', { ...seat, height: 10n });
+    const { id } = await node.peer.ask('session', { ...seat, height: 10n });
     const served = serve({ ...seat, sessionHeight: 10n, sessionId: id }, { servicer, gateway: app }, [odd.units]);
     await commit(sign({ type: 'utility.MessageUndelegate', ...delegation }, app));
     await advanceTo(20n);
     await commit(sign(claimOf(served, servicer), servicer, true));
     await commitForAll((actorType, { address }) => ({ type: 'utility.MessageUnstake', actorType, address }));
     await advanceTo(26n);
-    await commit(sign(served.prove((await node.persistence.ask('tip', {})).blockHash, servicer), servicer, true));
+    await commit(sign(served.prove((await node.peer.ask('tip', {})).blockHash, servicer), servicer, true));
     const cap = (odd.amount + 1n) / (4n * BigInt(odd.chains.length));
     const value = odd.units * 2n ** 62n;
     const claim = {
@@ -236,11 +236,11 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     await sql.end();
   }
   // A start rebuilds the state from the rows, and fails unless it has the hash that was committed.
-  await database.stop(await database.startNode(schema, genesisOf(odd)));
+  await database.stop(await database.startLedger(schema, genesisOf(odd)));
 }
 
 test('every message type is committed and read back, with the most unusual values that validation allows', async () => {
-  await fc.assert(fc.asyncProperty(oddValues, commitEveryMessage), { numRuns: 4, endOnFailure: true });
+  await fc.assert(fc.property(oddValues, commitEveryMessage), { numRuns: 4, endOnFailure: true });
 });
 
 const PLAIN = {
@@ -254,10 +254,10 @@ const stake = (serviceUrl: string, amount = 5n) => ({ ...stakeOf(app, amount), a
 const edit = (serviceUrl: string) => ({ ...editOf(app, 5n), actorType: ACTOR_APP, serviceUrl });
 
 test('control characters in a service URL are refused at admission', async () => {
-  const node = await database.startNode('admission', genesisOf(PLAIN));
+  const node = await database.startLedger('admission', genesisOf(PLAIN));
   for (const character of ['\0', ...CONTROL]) {
     const signed = [stake, edit].map((messageOf) => signMessage(messageOf(`a${character}b`), app));
-    const codes = (await node.submit(...signed)).map(({ code }) => code);
+    const codes = (await node.trySubmit(...signed)).map(({ code }) => code);
     assert.deepEqual(codes, [70, 70], JSON.stringify(character));
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Message } from '#chain/transactions/messages.ts';
 import { until } from '#test/support/command.ts';
-import type { LedgerNode } from '#test/support/ledger-node.ts';
+import type { RealLedger } from '#test/support/real-ledger.ts';
 import { doubleSign, editOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {
@@ -39,9 +39,9 @@ let schemas = 0;
 /** Two nodes of one chain at height 10, and the relays that each servicer has served in the first session. */
 async function network(config = {}) {
   const schema = `a_${schemas++}`;
-  const a = await database.startNode(schema, GENESIS, config);
-  const b = await database.startNode(`b_${schemas}`, GENESIS);
-  const { id } = await a.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
+  const a = await database.startLedger(schema, GENESIS, { utility: config });
+  const b = await database.startLedger(`b_${schemas}`, GENESIS);
+  const { id } = await a.peer.ask('session', { application: app.address, service: '0001', height: 0n });
   const claimId = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
   const served = new Map<TestKey, Served>(
     servicers.map((key) => [key, serve(claimId, { servicer: key, gateway: app }, [5n])]),
@@ -55,8 +55,8 @@ function sign(message: Message, by: TestKey, nonce: string, validUntilHeight: bi
   return signMessage(message, by, { nonce, networkId: validUntilHeight > 0n ? NETWORK : '', validUntilHeight });
 }
 
-async function accept(node: LedgerNode, ...transactions: Uint8Array[]): Promise<void> {
-  for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
+async function accept(node: RealLedger, ...transactions: Uint8Array[]): Promise<void> {
+  for (const { code, message } of await node.trySubmit(...transactions)) assert.equal(code, 0, message);
 }
 
 test('a committed claim or proof removes competing ones from the mempool', async () => {
@@ -68,7 +68,7 @@ test('a committed claim or proof removes competing ones from the mempool', async
   assert.deepEqual(await a.decide(b), [claim(honest, 'a')]);
 
   for (let height = 13; height <= 16; height++) await a.decide(b);
-  const { blockHash } = await a.persistence.ask('tip', {});
+  const { blockHash } = await a.peer.ask('tip', {});
   const proofs = (nonce: string) =>
     servicers.map((key) => sign(served.get(key)!.prove(blockHash, key), key, nonce, 21n));
   await accept(a, ...proofs('a'));
@@ -91,7 +91,7 @@ test("a sender's pending transfers do not keep out its proof", async () => {
   const { a, served, claim } = await network();
   await accept(a, claim(honest, 'a'));
   for (let height = 11; height <= 16; height++) await a.decide();
-  const { blockHash } = await a.persistence.ask('tip', {});
+  const { blockHash } = await a.peer.ask('tip', {});
   const proof = sign(served.get(honest)!.prove(blockHash, honest), honest, 'a', 21n);
   await accept(a, send(honest, app.address, BALANCE - 11_000n, 'all', { validUntilHeight: 20n }), proof);
   assert.deepEqual(await a.decide(), [proof]);
@@ -104,16 +104,16 @@ test('a superseded claim is not restored from the journal', async () => {
   a.deliversEvents = false;
   await b.decide(a);
   await database.stop(a);
-  const restarted = await database.startNode(schema, GENESIS);
+  const restarted = await database.startLedger(schema, GENESIS);
   // Submissions wait until the journal is restored.
-  await restarted.submit();
+  await restarted.trySubmit();
   assert.equal(await restarted.pending(), 1);
 });
 
 test('a claim without an expiry height is rejected, although the network accepts such transfers', async () => {
   const { a, served } = await network();
   const transfer = send(honest, app.address, 1n, 'old', { networkId: '', validUntilHeight: 0n });
-  const results = await a.submit(sign(claimOf(served.get(honest)!, honest), honest, 'old', 0n), transfer);
+  const results = await a.trySubmit(sign(claimOf(served.get(honest)!, honest), honest, 'old', 0n), transfer);
   assert.deepEqual(
     results.map(({ code }) => code),
     [210, 0],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { until } from '#test/support/command.ts';
 import { accountPrice } from './core/ledger/max-fee.ts';
 import { testDatabase } from './testing/database.ts';
@@ -32,7 +32,7 @@ function genesisWith(balance: bigint, version = LATEST_VERSION): string {
 const PRICE = accountPrice(new MessageChain(genesisWith(1n)).rules);
 const database = await testDatabase();
 
-test('a proposer takes exactly the transfers that succeed, although a block may contain the others', () => {
+test('a proposer takes exactly the transfers that succeed, although a block may contain the others', async () => {
   const transfer = fc.record({
     to: fc.constantFrom(OWNER, NEW, OTHER),
     spare: fc.constantFrom(0n, PRICE - 1n, PRICE, PRICE + 1n),
@@ -53,10 +53,10 @@ test('a proposer takes exactly the transfers that succeed, although a block may 
     },
   );
   assert.ok(PRICE > 0n);
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
-test('a proposer takes exactly the batches whose balance and maximum fee cover their new accounts', () => {
+test('a proposer takes exactly the batches whose balance and maximum fee cover their new accounts', async () => {
   const chain = new MessageChain(genesisWith(BALANCES[0]!));
   const allowance = fc.constantFrom(0n, PRICE - 1n, PRICE, 2n * PRICE - 1n, 2n * PRICE);
   const recipient = fc.constantFrom(OWNER, NEW, OTHER);
@@ -68,19 +68,19 @@ test('a proposer takes exactly the batches whose balance and maximum fee cover t
     const chosen = selectTransactions(view, transactions, chain.rules, block, blockLimits());
     assert.equal(chosen.length === 1, result.receipts[0]!.code === 0);
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 for (const balance of BALANCES) {
   test(`a new account counts towards what a sender of ${balance} uPOKT needs and has pending`, async () => {
-    const node = await database.startNode(`admission_${balance}`, genesisWith(balance));
+    const node = await database.startLedger(`admission_${balance}`, genesisWith(balance));
     const most = balance - FEE - PRICE;
     const transfers = [
       send(ALICE, NEW.address, most + 1n, 'a'),
       send(ALICE, NEW.address, most, 'b'),
       send(ALICE, OWNER.address, 1n, 'c'),
     ];
-    const results = await node.submit(...transfers);
+    const results = await node.trySubmit(...transfers);
     assert.deepEqual(
       results.map(({ code }) => code),
       [41, 0, 41],
@@ -95,15 +95,15 @@ for (const balance of BALANCES) {
 
 test('a pending transfer waits at no cost while its new account is too expensive', async () => {
   const balance = BALANCES[0]!;
-  const proposer = await database.startNode('proposer', genesisWith(balance));
-  const node = await database.startNode('follower', genesisWith(balance));
+  const proposer = await database.startLedger('proposer', genesisWith(balance));
+  const node = await database.startLedger('follower', genesisWith(balance));
   const transfer = send(ALICE, NEW.address, balance - FEE - PRICE, 'a');
-  await node.submit(transfer);
+  await node.trySubmit(transfer);
   const setPrice = async (price: number, isExpected: (pending: bigint) => boolean): Promise<void> => {
-    await proposer.submit(signMessage(changeOf('state_byte_price', price, OWNER), OWNER));
+    await proposer.trySubmit(signMessage(changeOf('state_byte_price', price, OWNER), OWNER));
     await proposer.decide(node);
     await until('the new cost', async () => {
-      const [refusal] = await node.submit(send(ALICE, OWNER.address, balance - FEE, 'probe'));
+      const [refusal] = await node.trySubmit(send(ALICE, OWNER.address, balance - FEE, 'probe'));
       return isExpected(BigInt(/need (\d+)/.exec(refusal!.message)![1]!) - balance);
     });
   };
@@ -114,17 +114,17 @@ test('a pending transfer waits at no cost while its new account is too expensive
 });
 
 test('a submission does not wait until the whole mempool has the new price', async () => {
-  const proposer = await database.startNode('governing', genesisWith(BALANCES[1]!));
-  const node = await database.startNode('crowded', genesisWith(BALANCES[1]!));
+  const proposer = await database.startLedger('governing', genesisWith(BALANCES[1]!));
+  const node = await database.startLedger('crowded', genesisWith(BALANCES[1]!));
   for (const amount of [1n, 2n, 3n]) {
-    await node.submit(
+    await node.trySubmit(
       ...Array.from({ length: 1_000 }, (_, n) => send(ALICE, NEW.address, amount, `${n}`, { maxFee: FEE + PRICE })),
     );
   }
-  await proposer.submit(signMessage(changeOf('state_byte_price', 80, OWNER), OWNER));
+  await proposer.trySubmit(signMessage(changeOf('state_byte_price', 80, OWNER), OWNER));
   await proposer.decide(node);
   // A refusal is answered without waiting for the disk.
-  await node.submit(send(NEW, ALICE.address, 1n, 'unfunded'));
+  await node.trySubmit(send(NEW, ALICE.address, 1n, 'unfunded'));
   assert.ok((await node.pending()) > 0);
   await until('the drop of all', async () => (await node.pending()) === 0);
 });

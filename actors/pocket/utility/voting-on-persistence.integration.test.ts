@@ -34,7 +34,7 @@ function genesisOf(version: number): string {
   return genesisText(validators, funded, { protocol_version: version, params });
 }
 
-const start = (schema: string, version = 4) => database.startLedger(schema, genesisOf(version), 9);
+const start = (schema: string, version = 4) => database.startLedger(schema, genesisOf(version), { interval: 9 });
 
 /** What decides the leaders and the quorum: the powers at the tip and after it, and the missed blocks. */
 async function votingOf({ persistence }: RealLedger) {
@@ -143,7 +143,7 @@ it('admission refuses a missing owner from version 4 on, and a stake without con
   for (const version of [4, 5]) {
     const funded = [owner, payer].map((key): [TestKey, bigint] => [key, 3n * STAKE]);
     const genesis = genesisText(validators, funded, { protocol_version: version, groups: [group.entry], params });
-    const ledger = await database.startLedger(`listed_${version}`, genesis, 9);
+    const ledger = await database.startLedger(`listed_${version}`, genesis, { interval: 9 });
     const submit = (message: Message, key = payer) => ledger.submit([signMessage(message, key)]);
     await submit(changeOf('message_send_fee_owner', group.hex, owner), owner);
     await assert.rejects(submit(changeOf('acl_owner', missing.hex, owner), owner), /There is no group/);

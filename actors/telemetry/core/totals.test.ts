@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import type { Observation } from '#runtime/actor/actor.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { encodeWithinLimit } from './checkpoint.ts';
 import { checkpointSchema } from './checkpoint-schema.ts';
 import { formatExposition } from './exposition.ts';
@@ -128,7 +128,7 @@ function grows(series: string): boolean {
 
 test('exported counters never decrease or double-count, whatever crashes between scrapes', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       const model = new Model();
       for (const one of steps) await model.do(one);
     }),

@@ -73,8 +73,8 @@ export class Totals {
     for (const [name, { incarnation, metrics: families }] of this.#actors) {
       const actor = actors.push([name, incarnation]) - 1;
       for (const [family, series] of families) {
-        if (!metrics.has(family)) metrics.set(family, metrics.size);
-        for (const [key, { base, last }] of series) rows.push([actor, metrics.get(family)!, key, base, last]);
+        const index = metrics.getOrInsert(family, metrics.size);
+        for (const [key, { base, last }] of series) rows.push([actor, index, key, base, last]);
       }
     }
     // Earlier incarnations are gone. The current one can be observed again, unless it also crashes.
@@ -130,12 +130,7 @@ export class Totals {
 }
 
 function familyOf(actor: Actor, name: string): Map<string, Series> {
-  let series = actor.metrics.get(name);
-  if (!series) {
-    series = new Map();
-    actor.metrics.set(name, series);
-  }
-  return series;
+  return actor.metrics.getOrInsertComputed(name, () => new Map());
 }
 
 /** Moves the counts of the current incarnation into the earlier totals. */

@@ -23,21 +23,16 @@ export const getAccount = defineRoute({
   request: addressHeightRequest,
   response: z
     .object({ address: hex('20 bytes.'), coins: z.array(coin) })
-    .describe('An account. An address that never received funds has a balance of 0.'),
+    .describe('An account or a pool. An address that never received funds has a balance of 0.'),
 });
 
-/** A JavaScript client uses `getAccount` instead, whose amount is a string. */
 export const getBalance = defineRoute({
   operationId: 'getBalance',
   method: 'POST',
   path: '/v1/query/balance',
   summary: 'Get a balance at a height.',
   request: addressHeightRequest,
-  response: z
-    .object({
-      balance: integer('uPOKT. Many parsers round it above 9 billion POKT: /v1/query/account has it as a string.'),
-    })
-    .describe('Balance as an exact integer.'),
+  response: z.object({ balance: amount }).describe('The balance of an account or a pool.'),
 });
 
 export const MAX_BALANCE_ADDRESSES = 1_000;

@@ -1,6 +1,16 @@
 import * as z from 'zod';
 import { BALANCE_REASONS } from '#chain/state/balance-changes.ts';
-import { addressField, hex, integer, nextCursor, openEnum, pageFields, prunedBelow, sortField } from '../fields.ts';
+import {
+  addressField,
+  blockHeight,
+  hex,
+  integer,
+  nextCursor,
+  openEnum,
+  pageFields,
+  prunedBelow,
+  sortField,
+} from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { CURSOR_PATTERN, fromCursor } from './change-position.ts';
 
@@ -85,9 +95,9 @@ export const listBalanceChanges = defineRoute({
   request: z
     .strictObject({
       address: addressField('Only this account.').optional(),
-      height: bound('Only this block. 0 means the latest.'),
+      height: blockHeight('Only this block.').optional(),
       from_height: bound('The first block. Default: 0, the genesis.'),
-      to_height: bound('The last block. Default, and 0: the latest.'),
+      to_height: blockHeight('The last block. Default: the latest.').optional(),
       from_time_ms: bound('Only blocks at or after this time, ms since the epoch.', MAX_TIME_MS),
       to_time_ms: bound('Only blocks before this time. The chain must have reached it.', MAX_TIME_MS),
       reason: z
@@ -124,7 +134,7 @@ export const listBalanceChanges = defineRoute({
       error: 'set either height, or from_height and to_height',
       path: ['height'],
     })
-    .refine(({ from_height = 0n, to_height }) => !to_height || from_height <= to_height, {
+    .refine(({ from_height = 0n, to_height }) => to_height === undefined || from_height <= to_height, {
       error: 'must not be below from_height',
       path: ['to_height'],
     })

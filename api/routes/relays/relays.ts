@@ -5,12 +5,12 @@ import {
   addressField,
   amount,
   continued,
-  heightField,
   hex,
   integer,
   lenient,
   listField,
   listRequest,
+  optionalHeight,
   paged,
   pageFields,
   serviceField,
@@ -22,7 +22,9 @@ import { defineRoute } from '../route.ts';
 /** Servicers in one request for claims. */
 export const MAX_SERVICERS = 1_000;
 
-const sessionHeight = heightField.describe('Any height within the session. 0 means the session of the next block.');
+const sessionHeight = optionalHeight(
+  'Any height within the session, such as 1 for the first session. Default: the next block.',
+);
 
 const session = z
   .object({

@@ -34,6 +34,10 @@ export class HeightTimes {
     this.#stop.abort();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #watch(url: string): Promise<Map<number, number>> {
     const { signal } = this.#stop;
     return withClient(url, async (client) => {

@@ -75,14 +75,10 @@ async function withLightLoad<T>(
   supply: TransferSupply,
   use: (driver: Driver) => Promise<T>,
 ): Promise<T> {
-  const driver = new Driver(network, supply);
-  try {
-    await driver.start(LIGHT_RATE);
-    const result = await use(driver);
-    driver.pause();
-    await waitForEdge('the last commit', () => driver.uncommitted === 0);
-    return result;
-  } finally {
-    driver.close();
-  }
+  using driver = new Driver(network, supply);
+  await driver.start(LIGHT_RATE);
+  const result = await use(driver);
+  driver.pause();
+  await waitForEdge('the last commit', () => driver.uncommitted === 0);
+  return result;
 }

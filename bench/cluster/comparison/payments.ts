@@ -73,4 +73,8 @@ export class Payer {
   close(): void {
     for (const connection of this.#connections) connection.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

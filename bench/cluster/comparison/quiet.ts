@@ -32,18 +32,15 @@ export async function measureQuiet(
   contenders: readonly Contender[],
   { workload, warmUp, seconds }: Settings,
 ): Promise<Turn[]> {
-  const payers = contenders.map(({ network }) => new Payer(urlsOf(network), workload));
-  try {
-    // The machine has room for all systems to warm up at once.
-    await Promise.all(payers.map((payer) => warm(payer, warmUp)));
-    const turns: Turn[] = [];
-    for (const round of planRounds(splitIntoTurns(seconds).length, seededRandom(SEED))) {
-      turns.push(...(await runRound(contenders, (contender, at) => takeTurn(contender, payers[at]!, round))));
-    }
-    return turns;
-  } finally {
-    for (const payer of payers) payer.close();
+  using stack = new DisposableStack();
+  const payers = contenders.map(({ network }) => stack.use(new Payer(urlsOf(network), workload)));
+  // The machine has room for all systems to warm up at once.
+  await Promise.all(payers.map((payer) => warm(payer, warmUp)));
+  const turns: Turn[] = [];
+  for (const round of planRounds(splitIntoTurns(seconds).length, seededRandom(SEED))) {
+    turns.push(...(await runRound(contenders, (contender, at) => takeTurn(contender, payers[at]!, round))));
   }
+  return turns;
 }
 
 function planRounds(count: number, random: Random): Round[] {

@@ -45,13 +45,9 @@ async function takeTurn(contender: Contender, wallets: Driver, workload: Workloa
   const [unread] = await measureDuring(network, wallets, () => sleep(1_000 * SHARES.noReads * seconds));
   const windows: Turn[] = [];
   for (const [measurement, query] of Object.entries(queriesOf(workload, wallets))) {
-    const readers = new Readers(urls, query);
-    try {
-      const [metrics, reads] = await measureDuring(network, wallets, () => readers.measure(SHARES.query * seconds));
-      windows.push({ measurement, system, ...metrics, ...reads, refused: { ...metrics.refused, ...reads.refused } });
-    } finally {
-      readers.close();
-    }
+    using readers = new Readers(urls, query);
+    const [metrics, reads] = await measureDuring(network, wallets, () => readers.measure(SHARES.query * seconds));
+    windows.push({ measurement, system, ...metrics, ...reads, refused: { ...metrics.refused, ...reads.refused } });
   }
   wallets.pause();
   const index_merges = await followIndex(contender);

@@ -34,8 +34,8 @@ export function measureSerialTime(name: string, system: System, workload: Worklo
   const entries = { block_interval_ms: INTERVAL_MS, empty_block_interval_ms: INTERVAL_MS };
   const config = { utility: { verify_threads: 1 } };
   return withNetwork({ system, workload, validators: 2, entries, config }, async (network) => {
-    const driver = new Driver(network, workload.supply());
-    const times = new HeightTimes(urlsOf(network));
+    using driver = new Driver(network, workload.supply());
+    using times = new HeightTimes(urlsOf(network));
     const readAfter = async (blocks: number) => {
       const height = driver.height + blocks;
       await until(`height ${height}`, () => driver.height >= height, LIMIT_MS);
@@ -44,20 +44,15 @@ export function measureSerialTime(name: string, system: System, workload: Worklo
       const transfers = driver.committed;
       return { height, transfers, seconds: await totals(network, 'sum'), requests: await totals(network, 'count') };
     };
-    try {
-      await driver.start('max', BLOCK_TRANSFERS);
-      const before = await readAfter(WARM_UP_BLOCKS);
-      const after = await readAfter(MEASURED_BLOCKS);
-      const transfers = (after.transfers - before.transfers) / MEASURED_BLOCKS;
-      const meanSeconds = (at: number): number =>
-        (after.seconds[at]! - before.seconds[at]!) / (after.requests[at]! - before.requests[at]!);
-      const stages_us = STAGES.map((_, at) => (1e6 * meanSeconds(at)) / transfers);
-      const elapsed_us = await times.finish(before.height + 1, after.height);
-      return { system: name, transfers_per_block: transfers, stages_us, elapsed_us };
-    } finally {
-      times.close();
-      driver.close();
-    }
+    await driver.start('max', BLOCK_TRANSFERS);
+    const before = await readAfter(WARM_UP_BLOCKS);
+    const after = await readAfter(MEASURED_BLOCKS);
+    const transfers = (after.transfers - before.transfers) / MEASURED_BLOCKS;
+    const meanSeconds = (at: number): number =>
+      (after.seconds[at]! - before.seconds[at]!) / (after.requests[at]! - before.requests[at]!);
+    const stages_us = STAGES.map((_, at) => (1e6 * meanSeconds(at)) / transfers);
+    const elapsed_us = await times.finish(before.height + 1, after.height);
+    return { system: name, transfers_per_block: transfers, stages_us, elapsed_us };
   });
 }
 

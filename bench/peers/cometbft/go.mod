@@ -3,11 +3,12 @@ module potoroo/bench/peers/cometbft
 go 1.27.0
 
 require (
-	github.com/cockroachdb/pebble v1.1.1
+	github.com/cockroachdb/pebble v1.1.5
+	// CometBFT 1.0.1 is two years older than this release, and cometbft-db 1.0 belongs to it.
 	github.com/cometbft/cometbft v0.40.1
-	github.com/cometbft/cometbft-db v0.14.1
+	github.com/cometbft/cometbft-db v0.14.3
 	github.com/oasisprotocol/curve25519-voi v0.0.0-20230904125328-1f23a7beb09a
-	google.golang.org/protobuf v1.36.11
+	google.golang.org/protobuf v1.36.12
 )
 
 require (

@@ -10,8 +10,8 @@ import type { Message } from '#chain/transactions/messages.ts';
 import { signTransaction } from '#chain/transactions/transaction.ts';
 import { nodeConfigSchema } from '#config/schema.ts';
 import { loadAccounts } from '#load/generator/accounts.ts';
-import { waitUntilRunning } from '#nodes/actor-wait.ts';
-import { AdminClient, findActor } from '#nodes/admin.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { killActor, waitForRecovery } from '#nodes/kill-actor.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { loadKeysOf } from '#test/support/checks/load.ts';
 import { until } from '#test/support/command.ts';
@@ -72,9 +72,8 @@ export async function costOf(work: () => Promise<unknown>): Promise<Cost> {
 /** Crashes an actor of the validator, and waits until all actors run. */
 export async function restartActor(network: TestNetwork, name: string): Promise<void> {
   const admin = new AdminClient(network.node(1).home);
-  const { incarnation: after } = findActor(await admin.status(), name);
-  await admin.kill(name, 'throw');
-  await waitUntilRunning(admin, name, { after, limitMs: STEP_LIMIT_MS });
+  const { victim } = await killActor(admin, name, 'throw');
+  await waitForRecovery(admin, victim, STEP_LIMIT_MS);
   await network.until('all actors run', async () => (await admin.status()).every(({ up }) => up));
 }
 

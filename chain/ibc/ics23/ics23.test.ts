@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { compareBytes } from '../../encoding/hex.ts';
 import { MerkleProofSchema } from '../../gen/ibc/commitment_pb.ts';
@@ -20,8 +20,8 @@ const stateOf = (size: number, salt = 0) =>
   );
 
 describe('ICS-23 proofs of a state trie', () => {
-  it('prove every present key and every absent one, and not the opposite', () => {
-    fc.assert(
+  it('prove every present key and every absent one, and not the opposite', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(), (size, salt) => {
         const { root, entries, prove } = stateOf(size, salt);
         for (const { key, value } of entries) {
@@ -63,17 +63,17 @@ describe('ICS-23 proofs of a state trie', () => {
     }
   });
 
-  it('are refused after any mutation', () => {
+  it('are refused after any mutation', async () => {
     const { root, entries, prove } = stateOf(12);
     const { key, value } = entries[3]!;
-    fc.assert(
+    await fc.assert(
       fc.property(mutations(prove(key)), (proof) => {
         assert.throws(() => verifyMembership(SPECS, root, [STORE, key], value, proof), INVALID);
       }),
       { numRuns: 300 },
     );
     // A proof of absence ignores its own key field, so a mutated one may still hold. It never hides a present key.
-    fc.assert(
+    await fc.assert(
       fc.property(mutations(prove(bytes('absent'))), fc.constantFrom(...entries), (proof, entry) => {
         assert.throws(() => verifyNonMembership(SPECS, root, [STORE, entry.key], proof), INVALID);
       }),

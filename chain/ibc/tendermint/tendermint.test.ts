@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { isInvalidData } from '../../encoding/invalid-data.ts';
@@ -137,10 +137,10 @@ describe('verifyUpdate', () => {
     it(`refuses ${name}`, () => assert.throws(() => verify(make()), { code: 'IBC_HEADER_INVALID', message }));
   }
 
-  it('accepts no other consensus state, and fails only with a code, when the update is mutated', () => {
+  it('accepts no other consensus state, and fails only with a code, when the update is mutated', async () => {
     const expected = toBinary(ConsensusStateSchema, verify(updateOf()));
     const [client, trusted] = [newClient(), trustedState()];
-    fc.assert(
+    await fc.assert(
       fc.property(mutations(toBinary(HeaderSchema, updateOf())), (bytes) => {
         let update: Header;
         try {

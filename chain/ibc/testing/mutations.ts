@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { equalBytes } from '../../encoding/hex.ts';
 import { nullIfInvalid } from '../../encoding/invalid-data.ts';
 import { checkIbcMessageForm } from '../message-form.ts';

@@ -1,3 +1,4 @@
+// @built: it reads the declarations
 /** The steps for a new message type that no compiler checks. See "A message type" in docs/internals/architecture.md. */
 
 import assert from 'node:assert/strict';

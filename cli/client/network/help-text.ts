@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { setTokenName, withTokenName } from '#api/text/amounts.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { TargetFlags } from '../resolve-node.ts';
-import { unlessUnavailable } from '../text/optional.ts';
 import { findToken, learnTokenOffline } from './token.ts';
 
 /** Their help is about a new network, whatever the home belongs to. */

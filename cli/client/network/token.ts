@@ -4,10 +4,9 @@ import { type Command, Option } from 'commander';
 import { setTokenName, tokenName } from '#api/text/amounts.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
-import { CodedError, hasCode } from '#runtime/errors.ts';
+import { CodedError, hasCode, unlessUnavailable } from '#runtime/errors.ts';
 import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { localNetwork, resolveNode, type TargetFlags } from '../resolve-node.ts';
-import { unlessUnavailable } from '../text/optional.ts';
 import { connect } from './connect.ts';
 
 /** A mistake in the arguments is reported soon, even if no node responds. */

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { checkGovernanceMessage } from '#actors/pocket/utility/core/ledger/governance/messages.ts';
 import { ledgerRules } from '#actors/pocket/utility/core/ledger/rules.ts';
 import { changeOf, genesisText, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
@@ -15,6 +14,7 @@ import { sessionParams } from '#chain/relays/session-rules.ts';
 import { devnetGenesis, newDevnetKey } from '#config/devnet.ts';
 import { networkParams } from '#config/network-params.ts';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { describeChanges } from './describe-changes.ts';
 
 const [validator, owner] = testKeys(1, 2);
@@ -90,7 +90,7 @@ test('the start, the warnings, governance and the forecast agree on every value,
   assert.equal(agreedVerdicts(5), 'dc6b1147f884bcab679731e3455b9b0c786ef6dd1d487cc1e4d2d09b7825fe9e');
 });
 
-test('whatever governance reaches is a valid genesis, so a chain can always restart from its state', () => {
+test('whatever governance reaches is a valid genesis, so a chain can always restart from its state', async () => {
   const change = fc.tuple(fc.constantFrom(...Object.keys(SHORT)), fc.nat(70).map(String));
   const property = fc.property(
     fc.integer({ min: 2, max: LATEST_VERSION }),
@@ -102,7 +102,7 @@ test('whatever governance reaches is a valid genesis, so a chain can always rest
       assert.deepEqual(findUngovernable(start(version, reached)), []);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 test('governance could set every value of a new network, at any pace, and of a local one', () => {

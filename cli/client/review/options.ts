@@ -17,12 +17,13 @@ export const ALLOWED_CODES: readonly AllowedCode[] = [
 ];
 
 export interface ReviewFlags {
-  allow?: readonly AllowedCode[];
-  /** Each of these three names a hazard too. */
+  /** Each is a code, with or without `:SUBJECT`. */
+  allow?: readonly string[];
+  /** Each of these three is another name of a code alone. */
   allowFailure?: boolean;
   force?: boolean;
   unreleased?: boolean;
-  /** The hex addresses in the arguments and options, as they were typed. */
+  /** The addresses in the arguments and options, as they were typed. */
   typedAddresses?: readonly string[];
   /** With these three, the command asks nothing. `yes` is absent in a command that has no confirmation. */
   yes?: boolean;
@@ -30,33 +31,46 @@ export interface ReviewFlags {
   dryRun?: boolean;
 }
 
-const HEX_ADDRESSES = /\b(?:0x)?[0-9a-f]{40}\b/gi;
+const ADDRESSES = /\b(?:(?:0x)?[0-9a-f]{40}|[a-z]{2,16}1[0-9a-z]{38})\b/gi;
 
 /**
  * Adds `--allow` to a command that reviews what it signs or writes. The typed addresses are collected here, so that no
  * argument can be left out of the review.
  */
 export function withReview(command: Command): Command {
-  const description = 'go on despite the hazard with this code, such as ADDRESS_UNKNOWN; repeatable';
+  const description = 'go on despite this hazard, named as its error says: CODE:SUBJECT; repeatable';
   return command
     .addOption(new Option('--allow <hazard>', description).argParser(parseAllowed))
     .hook('preAction', (_, run) => {
-      const words = [...run.args, ...Object.values(run.opts())].flat().filter((word) => typeof word === 'string');
-      command.setOptionValue('typedAddresses', words.join(' ').match(HEX_ADDRESSES) ?? []);
+      // An address in an allowance is not one that the command uses.
+      const words = [...run.args, ...Object.values({ ...run.opts(), allow: [] })]
+        .flat()
+        .filter((word) => typeof word === 'string');
+      command.setOptionValue('typedAddresses', words.join(' ').match(ADDRESSES) ?? []);
     });
 }
 
-function parseAllowed(text: string, earlier: readonly AllowedCode[] = []): AllowedCode[] {
-  const codes = text.split(',').map((word) => ALLOWED_CODES.find((code) => code === word.trim().toUpperCase()));
-  if (codes.every((code) => code !== undefined)) return [...earlier, ...codes];
-  throw new InvalidArgumentError(`Expected one of ${ALLOWED_CODES.join(', ')}.`);
+function parseAllowed(text: string, earlier: readonly string[] = []): string[] {
+  const allowances = text.split(',').map((word) => word.trim().replace(/^[^:]*/, (code) => code.toUpperCase()));
+  if (allowances.every((one) => ALLOWED_CODES.some((code) => code === codeOf(one)))) return [...earlier, ...allowances];
+  throw new InvalidArgumentError(`Expected CODE:SUBJECT, with one of the codes ${ALLOWED_CODES.join(', ')}.`);
 }
 
-export function isAllowed(code: AllowedCode, { allow = [], allowFailure, force, unreleased }: ReviewFlags): boolean {
-  const byOwnOption: Partial<Record<AllowedCode, boolean | undefined>> = {
-    TX_REFUSED: allowFailure,
-    REFERENDUM_NOT_EXECUTABLE: force || allowFailure,
-    ACTIVATION_UNSUPPORTED: unreleased,
-  };
-  return allow.includes(code) || byOwnOption[code] === true;
+export function codeOf(allowance: string): string {
+  return allowance.split(':', 1)[0]!;
+}
+
+/** All that the options allow. */
+export function allowancesOf({ allow = [], allowFailure, force, unreleased }: ReviewFlags): string[] {
+  return [
+    ...allow,
+    ...(allowFailure ? ['TX_REFUSED'] : []),
+    ...(allowFailure || force ? ['REFERENDUM_NOT_EXECUTABLE'] : []),
+    ...(unreleased ? ['ACTIVATION_UNSUPPORTED'] : []),
+  ];
+}
+
+/** If so, it is not worth waiting for pending transactions that could remove the cause. */
+export function expectsFailure(flags: ReviewFlags): boolean {
+  return allowancesOf(flags).some((one) => codeOf(one) === 'TX_REFUSED');
 }

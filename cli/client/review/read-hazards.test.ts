@@ -7,7 +7,7 @@ import { createKey } from '#keys/keystore.ts';
 import { localnetLayout } from '#local-network/files.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import * as messages from '#sdk/client/transactions/messages.ts';
-import { reviewOffline } from './read-hazards.ts';
+import { reviewOffline } from './sign.ts';
 
 test("a local network's accounts are own output addresses only for each other", async () => {
   const [alice, bob, carol, cold] = testKeys(1, 2, 3, 4);

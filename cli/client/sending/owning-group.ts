@@ -1,7 +1,6 @@
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError, unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readAddressFormat } from '../text/display.ts';
-import { unlessUnavailable } from '../text/optional.ts';
 
 /** Adds the fix to a NOT_OWNER refusal, if the signer is a member of the owner. Other errors are returned unchanged. */
 export async function suggestOwningGroup(client: NodeClient, error: unknown, signer: string): Promise<unknown> {

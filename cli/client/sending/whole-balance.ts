@@ -4,11 +4,11 @@ import { formatTokens } from '#api/text/amounts.ts';
 import { NATIVE_DENOM } from '#chain/ibc/packet.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { tryDryRun } from '#sdk/client/transactions/forecast.ts';
 import { feeOf, prepareTransaction } from '#sdk/client/transactions/prepare.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
 import { formatDenom } from '../denom.ts';
-import { tryDryRun } from '../forecast.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../submit.ts';
 
 interface Spending {

@@ -10,9 +10,9 @@ import {
   paceHeights,
 } from '#api/text/height-dates.ts';
 import { formatPeriod } from '#api/text/params.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
-import { unlessUnavailable } from './optional.ts';
 
 /** A command works without dates, so it does not wait long for them. */
 const LIMITS = { timeoutMs: 5_000, retries: 0 };

@@ -1,10 +1,10 @@
 import { formatTokens } from '#api/text/amounts.ts';
 import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { connect } from '../network/connect.ts';
 import { resolveNode, type TargetFlags } from '../resolve-node.ts';
 import { type FormatHeight, readDates } from './dates.ts';
-import { unlessUnavailable } from './optional.ts';
 
 /**
  * Tables and receipts show Bech32 and POKT, as the page does. A list of an API's fields keeps each value first, where

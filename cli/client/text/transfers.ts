@@ -1,9 +1,9 @@
 import { getTransfer, type Transfer } from '#api/routes/ibc-transfers.ts';
 import { type CommittedTx, getTx } from '#api/routes/transactions/transactions.ts';
 import { explainReason, formatPacketId, nameState, parsePacketId } from '#api/text/transfers.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { quoted } from '../../terminal/columns.ts';
-import { unlessUnavailable } from './optional.ts';
 
 /** What commands print about IBC transfers. */
 

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { waitUntilRunning } from '#nodes/actor-wait.ts';
 import { AdminClient, findActor } from '#nodes/admin.ts';
+import { killActor, waitForRecovery } from '#nodes/kill-actor.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
@@ -77,16 +77,14 @@ function killCommand(): Command {
 
 async function kill(name: string, flags: KillFlags): Promise<void> {
   const admin = client(flags);
-  const { incarnation: before } = findActor(await admin.status(), name);
-  const killedMs = performance.now();
-  await admin.kill(name, flags.by);
+  const { victim, sentMs } = await killActor(admin, name, flags.by);
   if (!flags.wait) {
-    if (flags.json) printJson({ actor: name, by: flags.by, incarnation: before });
-    else print(`${name}, incarnation ${before}: sent ${flags.by}. Use --wait to wait for the restart`);
+    if (flags.json) printJson({ actor: name, by: flags.by, incarnation: victim.incarnation });
+    else print(`${name}, incarnation ${victim.incarnation}: sent ${flags.by}. Use --wait to wait for the restart`);
     return;
   }
-  const actor = await waitUntilRunning(admin, name, { after: before, limitMs: SERVING_LIMIT_MS });
-  const afterMs = Math.round(performance.now() - killedMs);
+  const actor = await waitForRecovery(admin, victim, SERVING_LIMIT_MS);
+  const afterMs = Math.round(performance.now() - sentMs);
   const { incarnation, recovery_ms, lastDeath } = actor;
   if (flags.json) {
     printJson({

@@ -44,8 +44,7 @@ function cells(actor: ActorStatus): string[] {
 
 /** Formats the groups, their actors in start order, and each actor's dependents. */
 export function formatActorTree(actors: readonly ActorStatus[]): string[] {
-  const groups = new Map<string, ActorStatus[]>();
-  for (const actor of actors) groups.set(actor.group, [...(groups.get(actor.group) ?? []), actor]);
+  const groups = Map.groupBy(actors, (actor) => actor.group);
   return [...groups].flatMap(([group, members]) => [
     group,
     ...members.flatMap((actor, index) => branch(actor, index === members.length - 1)),

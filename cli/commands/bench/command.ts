@@ -84,8 +84,8 @@ export function benchCommand(): Command {
 Without --from, the command starts a local network, and removes it afterwards. With --from, it states the most that the
 run can cost, asks, and funds accounts of its own. It returns what they have left at the end.
 
-It writes run.json and report.html. The exit code is 1 if a threshold is missed, an accepted transaction is lost, or a
-killed actor does not recover. See docs/operate/benchmark.md.
+It writes run.json and report.html. The exit code is 1 if a threshold is missed, an accepted transaction is lost, a
+killed actor does not recover, or funds are not back yet, as after delegations. See docs/operate/benchmark.md.
 `)
     .examples(
       'potoroo bench --rate 500 --seconds 30 --out my-run',

@@ -1,6 +1,7 @@
 /** The files in the directory of a run. */
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { hideSecrets } from '#load/record/hide-secrets.ts';
 import { decodeHistograms } from '#load/record/histogram.ts';
 import { type Run, runSchema } from '#load/record/run.ts';
 import { renderReport } from '#load/report/report.ts';
@@ -29,8 +30,9 @@ export function claimDirectory(directory: string): void {
 
 /** @returns the path of the report */
 export function writeRun(directory: string, run: Run): string {
-  writeFileAtomically(join(directory, RECORD), `${JSON.stringify(run)}\n`, MODE);
-  return writeReport(directory, renderReport(run));
+  const shared = hideSecrets(run);
+  writeFileAtomically(join(directory, RECORD), `${JSON.stringify(shared)}\n`, MODE);
+  return writeReport(directory, renderReport(shared));
 }
 
 /** @returns its path */
@@ -45,7 +47,7 @@ export function readRun(path: string): Run {
   const file = { name, code: 'BENCH_RUN_INVALID', maxBytes: MAX_RECORD_BYTES };
   const { data: run, error } = runSchema.safeParse(parseJson(readText(file), file));
   const latencies = run && [...run.steps, ...run.steps.map(({ reads }) => reads), ...run.intervals];
-  if (run && attempt(() => decodeHistograms(...latencies!.map(({ latency }) => latency)))) return run;
+  if (run && attempt(() => decodeHistograms(...latencies!.map(({ latency }) => latency)))) return hideSecrets(run);
   const field = error?.issues[0]?.path.join('.') ?? 'latency';
   throw new CodedError(file.code, `${name} is not a record of this version of potoroo bench: see its field "${field}"`);
 }

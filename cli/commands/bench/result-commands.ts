@@ -26,7 +26,7 @@ export function mergeCommand(): Command {
       const { out, json } = flagsOf(self);
       const run = mergeShards(basename(resolve(out)), directories.map(readRun));
       claimDirectory(out);
-      process.exitCode = printResult(run, writeRun(out, run), { json, isInterrupted: false });
+      process.exitCode = printResult(run, writeRun(out, run), { json });
     });
 }
 

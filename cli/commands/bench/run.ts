@@ -3,6 +3,7 @@ import { fundLocally } from '#load/funds/fund.ts';
 import type { WorkloadPlan } from '#load/generator/plan.ts';
 import { boundsOf, type Listener, measure, type Schedule, type Target } from '#load/measure.ts';
 import type { Run } from '#load/record/run.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { note } from '../../terminal/terminal.ts';
 import { claimDirectory, writeRun } from './files.ts';
@@ -17,16 +18,15 @@ export async function runBench(flags: Flags): Promise<number> {
   const demand = demandOf(schedule, flags);
   const { from, out } = flags;
   const stop = new AbortController();
-  let interrupt: ReturnType<typeof watchInterrupt> | undefined;
-  const watch = (): void => {
-    interrupt ??= watchInterrupt();
-    void interrupt.interrupted.then(() => {
-      if (!stop.signal.aborted) note('stopping the load and cleaning up (press Ctrl-C again to exit now)');
-      stop.abort();
+  using watching = new DisposableStack();
+  const watch = (): AbortSignal => {
+    void watching.use(watchInterrupt()).interrupted.then(() => {
+      note('stopping the load and cleaning up (press Ctrl-C again to exit now)');
+      stop.abort(new CodedError('INTERRUPTED', 'the run was interrupted before it was complete'));
     });
+    return stop.signal;
   };
   const load = async (target: Target, workload: WorkloadPlan): Promise<Run> => {
-    watch();
     const run = await measure(schedule, target, workload, listenerOf(stop.signal));
     // The result is safe even if the clean-up is cut short.
     writeRun(out, run);
@@ -34,25 +34,24 @@ export async function runBench(flags: Flags): Promise<number> {
   };
 
   let run: Run;
-  try {
-    if (from === undefined) {
-      claimDirectory(out);
-      watch();
-      run = await withOwnNetwork(flags, async (target, payer) =>
-        load(target, await fundLocally(target.network, demand, payer.seed, payer.directory)),
-      );
-    } else {
-      const target = await findRunningNetwork(flags);
-      claimDirectory(out);
-      const { result, funds } = await withFunds(target.network, demand, { ...flags, from }, (plan) =>
-        load(target, plan),
-      );
-      run = { ...result, funds };
-    }
-  } finally {
-    interrupt?.detach();
+  const failures: CodedError[] = [];
+  if (from === undefined) {
+    claimDirectory(out);
+    watch();
+    run = await withOwnNetwork(flags, async (target, payer) =>
+      load(target, await fundLocally(target.network, demand, payer.seed, payer.directory)),
+    );
+  } else {
+    const target = await findRunningNetwork(flags);
+    claimDirectory(out);
+    const { result, funds, unreturned } = await withFunds(target.network, demand, { ...flags, from }, watch, (plan) =>
+      load(target, plan),
+    );
+    run = { ...result, funds };
+    if (unreturned !== null) failures.push(unreturned);
   }
-  return printResult(run, writeRun(out, run), { json: flags.json, isInterrupted: stop.signal.aborted });
+  if (stop.signal.aborted) failures.unshift(stop.signal.reason);
+  return printResult(run, writeRun(out, run), { json: flags.json, failures });
 }
 
 function demandOf(schedule: Schedule, { referendum }: Flags): Demand {

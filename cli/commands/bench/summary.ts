@@ -3,16 +3,15 @@ import type { Run } from '#load/record/run.ts';
 import { latencyMs, sumOf } from '#load/verdict/step.ts';
 import { formatNumber, formatPercent } from '#load/verdict/text.ts';
 import { judge, type Verdict } from '#load/verdict/verdict.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { displayPath, EXIT_FAILED, EXIT_OK, note, print, printJson } from '../../terminal/terminal.ts';
 
-const INTERRUPTED = { code: 'INTERRUPTED', message: 'the run was interrupted before it was complete' };
-
-/** @returns the exit code */
-export function printResult(run: Run, report: string, options: { json: boolean; isInterrupted: boolean }): number {
+/** @param options.failures those that the record does not show @returns the exit code */
+export function printResult(run: Run, report: string, options: { json: boolean; failures?: CodedError[] }): number {
   const verdict = judge(run);
-  const failures = [...verdict.failures, ...(options.isInterrupted ? [INTERRUPTED] : [])];
+  const failures = [...verdict.failures, ...(options.failures ?? []).map(({ code, message }) => ({ code, message }))];
   const summary = summarize(run, verdict);
   if (options.json) printJson({ ...summary, failures, report });
   else print([verdict.sentence, ...formatFields({ ...describe(summary), report: displayPath(report) }, 12)]);

@@ -7,7 +7,7 @@ import { configJsonSchema } from '#config/schema.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { checkFiles } from './files.ts';
 
-const REMOTE = '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';
+const REMOTE = '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
 /** The node creates these. The genesis file has a check of its own. */
 const CREATED = /^(log\.file|.*\.address_file|signer\.(record|remote_key)_file|p2p\..*|consensus\.journal_file)$/;
 

@@ -1,5 +1,6 @@
 import { isContainer, type Path } from '#config/environment.ts';
 import { isSecret, overrideAt, type TracedConfig, valueAt } from '#config/load.ts';
+import { hideUrl } from '#runtime/logging/hide-urls.ts';
 import { HIDDEN, withoutPassword } from '#runtime/logging/secrets.ts';
 
 export interface Setting {
@@ -9,6 +10,9 @@ export interface Setting {
   readonly source: string;
 }
 
+/** The node sends these to any client. */
+const PUBLIC_URL = /\.cors_origins\.|^rpc\.chain\.links\.\d+\.url$/;
+
 /** The effective configuration without its secrets. */
 export function redactedConfig({ config, overrides }: TracedConfig): unknown {
   const redact = (value: unknown, path: Path): unknown => {
@@ -17,7 +21,8 @@ export function redactedConfig({ config, overrides }: TracedConfig): unknown {
       return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, redact(inner, [...path, key])]));
     }
     if (typeof value !== 'string' || value === '') return value;
-    return isSecret(path, overrides) ? HIDDEN : withoutPassword(value);
+    if (isSecret(path, overrides)) return HIDDEN;
+    return PUBLIC_URL.test(path.join('.')) ? withoutPassword(value) : hideUrl(value);
   };
   return redact(config, []);
 }

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import type { BackupHeader } from '#actors/pocket/persistence/io/backup/backup.ts';
 import { toHex } from '#chain/encoding/hex.ts';
+import type { SignerHome } from '#config/unrecorded-key.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { programName, shellPath } from '../../terminal/terminal.ts';
-import { recordOwner, type SignerHome } from '../signer/home.ts';
+import { recordOwner } from '../signer/home.ts';
 import { recordStatus } from '../signer/status.ts';
 
 /**

@@ -23,7 +23,9 @@ export function sessionsCommand(): Command {
           session_height: height,
           per_page: 1,
         });
-        return readAllPages(client, listFishermanSessions, { address, session_height }, (page) => page.sessions);
+        // The first session begins at 0, which no request can name.
+        const request = { address, session_height: session_height || 1 };
+        return readAllPages(client, listFishermanSessions, request, (page) => page.sessions);
       });
       if (flags.json) return printJson(sessions);
       const formatAddress = await addressFormatOf(flags);

@@ -13,6 +13,7 @@ import { MAX_BACKENDS, parseServices } from '#local-network/setup/backend-urls.t
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { editConfig, setConfig } from '#test/support/edit-config.ts';
 import { requireNoGateway } from '../../client/local-target.ts';
+import { listOutdatedEntries, parseAllowedMethods, writeAllowedMethods } from './allowed-methods.ts';
 import { prepareDirectory } from './local-directory.ts';
 import { formatUnusedFiles } from './unused-files.ts';
 
@@ -118,4 +119,19 @@ test('the files of an earlier private chain are named, and no others', async () 
   assert.deepEqual(formatUnusedFiles(layout), []);
   for (const directory of [layout.accounts, home.signer, home.usage]) mkdirSync(directory);
   assert.match(formatUnusedFiles(layout)[0]!, /: accounts node-1\/signer$/);
+});
+
+test('restricted methods stay allowed only for the URLs that they were allowed for', async () => {
+  const { start, home } = await createGateway();
+  const outdatedBy = (...urls: string[]) =>
+    listOutdatedEntries(home.home, '0021', parseServices({ '0021': urls })['0021']!);
+  assert.deepEqual(outdatedBy(A), []);
+  await start(A, B);
+  const entries = parseAllowedMethods('eth_sendTransaction,anvil_*,eth_call,DELETE,/api/pull');
+  assert.deepEqual(entries, ['eth_sendTransaction', 'anvil_*', 'DELETE', '/api/pull']);
+  writeAllowedMethods(home.home, '0021', entries);
+  assert.deepEqual([outdatedBy(B, A), outdatedBy(A)], [[], []]);
+  assert.deepEqual([outdatedBy(C), outdatedBy(A, B, C), outdatedBy(A, SOCKET)], [entries, entries, entries]);
+  setConfig(home, { gateway: { services: { '0021': { allowed_methods: ['my_method'] } } } });
+  assert.throws(() => outdatedBy(C), /names only my_method/);
 });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readSocketPath } from '#actors/pocket/gateway/own-urls/io/chain-record.ts';
 import { explainUrlState, needsAttention } from '#actors/pocket/relay/status/core/problems.ts';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
-import { isRestrictedEntry } from '#actors/pocket/relay/wire/restricted-methods.ts';
+import { isRestrictedEntry } from '#actors/pocket/relay/wire/known-methods.ts';
 import type { UrlStatus } from '#api/routes/relays/relay-status.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
 import type { NodeConfig } from '#config/schema.ts';

@@ -11,14 +11,14 @@ export function localCommand(): Command {
     .option('--dir <directory>', 'directory of the settings, usage and log, created on first use', 'local-gateway')
     .option(
       '--allow-methods <list>',
-      'methods that sign or administer to relay, separated by commas (default: those of the last start)',
+      'restricted methods to relay, separated by commas (default: those of the last start, unless a URL is new)',
     )
     .notes(`
 A ws:// or wss:// URL is the WebSocket of the URL before it. Without one, WebSockets use the HTTP URL.
 
 URLs of different chains are refused. One that fails a check gets no calls until it recovers, and \`potoroo status\` names it.
 
-Methods that use a node's own accounts or administer it are refused, unless --allow-methods names them. An empty list ends that.
+Only methods that are known to read or to submit something already signed are relayed, unless --allow-methods names others. An empty list ends that, and so does a start with a new URL.
 
 The URLs replace those of the last start. Other settings in node-1/config.json of the directory are preserved.
 `)

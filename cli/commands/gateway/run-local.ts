@@ -7,6 +7,7 @@ import { type LocalnetLayout, localnetLayout } from '#local-network/files.ts';
 import { watchLogSize } from '#local-network/log-file.ts';
 import { parseServices } from '#local-network/setup/backend-urls.ts';
 import { type RunningLocalGateway, startLocalGateway } from '#nodes/local-gateway.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
 import { acquireLock } from '#runtime/io/files/file-lock.ts';
 import { version } from '#runtime/io/process/version.ts';
 import { attempt } from '#runtime/util/attempt.ts';
@@ -14,7 +15,7 @@ import { warnAboutEnvironment } from '../../process/environment-warnings.ts';
 import { type NodeKind, runNodeProcess } from '../../process/node-process.ts';
 import { readPublishedUrl } from '../../process/run-files.ts';
 import { displayPath, print, usageError } from '../../terminal/terminal.ts';
-import { parseAllowedMethods, writeAllowedMethods } from './allowed-methods.ts';
+import { listOutdatedEntries, parseAllowedMethods, writeAllowedMethods } from './allowed-methods.ts';
 import { checkChains } from './check-chains.ts';
 import { logFileOf, prepareDirectory, SERVICE, writeStatusFile } from './local-directory.ts';
 import { formatIntroduction } from './local-introduction.ts';
@@ -40,9 +41,14 @@ export async function runLocalGateway(
   }
   const isOneChain = await checkChains(home.home, SERVICE, backends);
   process.once('exit', acquireLock(layout.lock, `the gateway in ${layout.directory}`));
+  const outdated = allowed === undefined && backends ? listOutdatedEntries(home.home, SERVICE, backends) : [];
   await prepareDirectory(layout, { backends, port, note: print });
+  if (allowed !== undefined || outdated.length > 0) writeAllowedMethods(home.home, SERVICE, allowed ?? []);
+  if (outdated.length > 0) {
+    const option = `--allow-methods ${shellWord(outdated.join())}`;
+    print(`service ${SERVICE}: a URL is new, so restricted methods are refused again. To allow them, add ${option}`);
+  }
   print([`potoroo: starting a gateway in ${displayPath(layout.directory)}`, ...formatUnusedFiles(layout)]);
-  if (allowed !== undefined) writeAllowedMethods(home.home, SERVICE, allowed);
   // The gateway stores the chain again, so a start can move all URLs to another.
   if (isOneChain) rmSync(home.urlChain, { force: true });
   watchLogSize(logFileOf(home.home));

@@ -47,7 +47,7 @@ async function build(file: string, flags: Flags): Promise<void> {
   const network = readNetwork(file);
   const { genesis, balances } = network;
   if (!json) {
-    const costs = describeControl(genesis, (pokt) => BigInt(pokt).toLocaleString('en-US')).map((line) => `${line}.`);
+    const costs = describeControl(genesis).map((line) => `${line}.`);
     print([...formatSummary(network), ...costs, '', ...formatDerived(network, process.stdout.isTTY), '']);
   }
   const warnings = networkWarnings(network, Date.now());

@@ -106,7 +106,8 @@ export function genesisCommand(): Command {
 For a real network, use \`genesis founder\` and \`genesis build\`: see docs/network/launch.md. The options above suit a
 test network, because they make each validator's signing key the owner of its stake.
 
-\`potoroo keys create\` prints a public key and its address. Give every node the same file with \`potoroo init --genesis\`.
+In each validator's home, \`potoroo keys create --name validator\` prints a public key and its address. Give every node
+the same file with \`potoroo init --genesis\`.
 The parameters suit a real network: see docs/reference/parameters.md. You can edit them, the block interval and the
 leader election in the file before the first node starts: see docs/reference/genesis.md.
 

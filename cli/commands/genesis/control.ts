@@ -17,13 +17,14 @@ function stakesOf({ validators, delegatedTokens }: Genesis): ReturnType<typeof s
 }
 
 /** Says what control of a new network costs. */
-export function describeControl(genesis: Genesis, format?: (pokt: string) => string): string[] {
-  return describeTakeover(takeoverCost(genesis.params, stakesOf(genesis)), format);
+export function describeControl(genesis: Genesis): string[] {
+  return describeTakeover(takeoverCost(genesis.params, stakesOf(genesis)));
 }
 
 export function allowListRisk({ params }: Genesis): Risk {
   return [
     allowListInForce(params) !== '' && isAnyOwnedByReferenda(params),
+    'referenda-beside-allow-list',
     'referenda own parameters of this network, and an allow list does not limit who votes in them: excluded validators and any delegator can',
     'Make a group or a key the owner',
   ];
@@ -34,6 +35,7 @@ export function quorumRisk(genesis: Genesis): Risk {
   const quorum = BigInt(genesis.params.get('referendum_quorum') ?? 0);
   return [
     isAnyOwnedByReferenda(genesis.params) && 100n * active < quorum * all,
+    `no-quorum:${(100n * active) / all}-percent-active`,
     `the active validators have ${(100n * active) / all}% of all stake, and a referendum needs ${quorum}%. The paused ones count until they are paid out`,
     'If they will not vote, name another --owner',
   ];
@@ -41,6 +43,6 @@ export function quorumRisk(genesis: Genesis): Risk {
 
 /** For an export that keeps validators out. @throws USAGE if they could take the new chain by a referendum */
 export function refuseInheritedReferenda(genesis: Genesis): void {
-  const [applies, problem] = allowListRisk(genesis);
+  const [applies, , problem] = allowListRisk(genesis);
   if (applies) throw usageError(`${problem}. Pass --owner with a group or a key, or --owner keep to accept that`);
 }

@@ -83,7 +83,7 @@ async function exportFile(file: string, flags: Flags): Promise<void> {
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
   if (flags.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
   if (flags.epochBlocks !== undefined) throw usageError('an export keeps the parameters. Omit --epoch-blocks');
-  const at = BigInt(parseHeightArgument(wanted));
+  const at = BigInt(parseHeightArgument(wanted) ?? 0);
   const statePath = genesisStatePath(file);
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
   const [{ withChain }, { exportChain }] = await Promise.all([

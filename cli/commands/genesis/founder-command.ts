@@ -59,7 +59,7 @@ export function founderCommand(): Command {
     .option('--unencrypted', 'store the validator key unencrypted', false)
     .jsonOption()
     .notes(
-      'Run it on the machine that will sign blocks. If the home already has keys/validator.json, that key is used.',
+      'Run it in the home that will sign blocks, because a copy of the key waits for `potoroo signer accept`.\nIf the home already has keys/validator.json, that key is used.',
     )
     .examples(
       'potoroo genesis founder acme.yaml --name Acme --output ADDRESS --announce node.example.org --stake 1000000pokt --commission 10% --password-file ./secret',

@@ -4,8 +4,8 @@ import { formatParam, formatPeriod, formatRange, paramMeaning } from '#api/text/
 import { PARAM_RULES } from '#chain/governance/param-rules.ts';
 import { UNIT_SUFFIXES } from '#chain/governance/param-spec.ts';
 import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 
 /** The rows of `potoroo query params`. Owners appear beside their parameters, and only `acl_owner` has a row. */
 export function formatGovernance({

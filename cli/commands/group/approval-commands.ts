@@ -7,7 +7,6 @@ import { CodedError } from '#runtime/errors.ts';
 import type { Proposal } from '#sdk/client/queries/types.ts';
 import * as messages from '#sdk/client/transactions/messages.ts';
 import { randomNonce } from '#sdk/client/transactions/prepare.ts';
-import { signTransaction } from '#sdk/client/transactions/sign.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { addressText, resolveAddress } from '../../client/address.ts';
 import { tokenOption } from '../../client/amount.ts';
@@ -16,8 +15,7 @@ import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
-import { reviewOffline } from '../../client/review/read-hazards.ts';
-import { signerOf } from '../../client/sender.ts';
+import { reviewOffline } from '../../client/review/sign.ts';
 import { type Made, printTransactionFile, type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
@@ -140,9 +138,9 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
   };
   await learnTokenOffline(flags, networkId);
   note(describeTransaction(transaction));
-  await reviewOffline(message, { ...flags, networkId });
+  const sign = await reviewOffline(message, { ...flags, networkId });
   await confirmSigning('Approve this message?', flags);
-  printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
+  printTransactionFile(await sign(transaction, key), flags.json);
   note(`Nothing was sent. Run \`potoroo tx broadcast\` before height ${validUntilHeight}.`);
 }
 

@@ -37,8 +37,8 @@ const chainSchema = z.object({
 });
 
 /** @throws PROPOSAL_UNKNOWN */
-export async function readProposal(client: NodeClient, group: string, id: bigint, height = 0): Promise<Proposal> {
-  const proposal = await client.proposal(group, id, { height: height || undefined });
+export async function readProposal(client: NodeClient, group: string, id: bigint, height?: number): Promise<Proposal> {
+  const proposal = await client.proposal(group, id, { height });
   if (proposal !== null) return proposal;
   const text = `the group ${group} has no open proposal ${id}. List the open ones with \`potoroo group show\``;
   throw new CodedError('PROPOSAL_UNKNOWN', text);

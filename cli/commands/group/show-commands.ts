@@ -25,7 +25,7 @@ export function listCommand(): Command {
     .examples('potoroo group list --member alice')
     .action(async (flags: QueryFlags & { member?: string }) => {
       const member = await resolveOptionalAddress(flags.member, flags);
-      const groups = await queryNode(flags, (client, height) => client.groups({ member, height: height || undefined }));
+      const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
       if (flags.json) return printJson(groups.map(groupJson));
       const formatAddress = await addressFormatOf(flags);
       const rows = groups.map((one) => [
@@ -53,8 +53,8 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
   const [group, balance, proposals] = await queryAtOneHeight(flags, (client, height) =>
     Promise.all([
       readGroup(client, address, height),
-      client.balance(address, { height: height || undefined }),
-      client.proposals(address, { height: height || undefined }),
+      client.balance(address, { height }),
+      client.proposals(address, { height }),
     ]),
   );
   if (flags.json)

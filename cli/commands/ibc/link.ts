@@ -11,12 +11,8 @@ import { note, usageError } from '../../terminal/terminal.ts';
 /** Loads ibc.json, and closes the connections to its chains afterwards. */
 export async function withChains<T>(file: string, use: (chains: Chains, config: IbcConfig) => Promise<T>): Promise<T> {
   const config = loadIbcConfig(file);
-  const chains = new Chains(config, (code, message) => note(`warning ${code}: ${message}`));
-  try {
-    return await use(chains, config);
-  } finally {
-    await chains.close();
-  }
+  await using chains = new Chains(config, (code, message) => note(`warning ${code}: ${message}`));
+  return await use(chains, config);
 }
 
 /**

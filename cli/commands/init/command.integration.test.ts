@@ -122,9 +122,9 @@ describe('the address of a node', () => {
 
   it('is accepted from another machine unless it is a loopback address or cannot be dialled', () => {
     const announced = [
-      '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5',
       '/ip6/::1/tcp/1',
-      '/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      '/ip4/203.0.113.7/tcp/1/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5',
       '/ip4/203.0.113.7/tcp/1',
       '/ip4/203.0.113.7/udp/1/quic-v1',
       '/ip4/203.0.113.7/tcp/1/ws',
@@ -158,7 +158,15 @@ describe('potoroo genesis', () => {
     const listed = await write('listed', '--vote-weight', 'validator', '--validator-allow-list', second!);
     assert.deepEqual(listed, ['validator', 2, false]);
     assert.deepEqual(
-      await write('older', '--vote-weight', 'validator', '--protocol-version', '3', '--allow', 'PARAM_RISK'),
+      await write(
+        'older',
+        '--vote-weight',
+        'validator',
+        '--protocol-version',
+        '3',
+        '--allow',
+        'PARAM_RISK:cheap-votes:vote_weight=validator:validator_allow_list=',
+      ),
       ['validator', 0, true],
     );
   });

@@ -5,6 +5,7 @@ import type { Genesis } from '#chain/genesis/genesis.ts';
 import { requireNoHome } from '#config/home.ts';
 import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
+import { isUnusedKey } from '#config/unrecorded-key.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { shellWord } from '#runtime/formats/shell.ts';
 import { httpUrl } from '#runtime/io/http/listen.ts';
@@ -64,7 +65,8 @@ export function initCommand(): Command {
     .option('--unencrypted', 'store the validator key unencrypted', false)
     .jsonOption()
     .notes(`
-An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key.
+An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key. A key from a
+backup or another home signs only after \`potoroo signer import\` or \`potoroo signer accept\`.
 With --genesis, a validator of that file listens on the port of its entry, and announces its host.
 `)
     .examples(
@@ -104,10 +106,11 @@ async function init(flags: InitFlags): Promise<void> {
     startFrom: flags.startFrom,
     protection,
   });
-  // A founder must sign the first block without further steps. Any other key may come from a backup.
+  // A founder signs the first block without further steps in the home that created the key. Any other key may have a past.
   const isLaunch = flags.join === undefined && genesis.validators.some(({ address }) => toHex(address) === key.address);
   const config = loadConfig(layout.home);
-  if (hadKey && !isLaunch) await holdUnrecordedKey({ layout, config, genesis });
+  const home = { layout, config, genesis };
+  if (hadKey && !(isLaunch && isUnusedKey(home, key.address))) await holdUnrecordedKey(home);
   const { rpc, p2p, database } = config;
   const made = {
     home: layout.home,

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { writeMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '#keys/keystore.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';
@@ -24,7 +25,7 @@ export function parseKeyProtection(flags: { passwordFile?: string; unencrypted: 
  * @throws KEY_FILE_*, KEY_PASSWORD_*
  */
 export async function ensureValidatorKey(
-  { home, keys, validatorKey: path }: HomeLayout,
+  { home, keys, validatorKey: path, unusedKeyMark }: HomeLayout,
   protection: KeyProtection,
 ): Promise<KeyInfo> {
   const passwords = 'passwordFile' in protection ? await readPasswords(protection.passwordFile) : [];
@@ -32,7 +33,9 @@ export async function ensureValidatorKey(
     // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
     mkdirSync(home, { recursive: true });
     const kept = 'passwordFile' in protection ? { password: newPasswordFromFile(protection.passwordFile) } : protection;
-    return createKey(keys, { name: 'validator', ...kept });
+    const key = await createKey(keys, { name: 'validator', ...kept });
+    writeMark(unusedKeyMark, key.address);
+    return key;
   }
   // Detect a wrong password now, not at the first start.
   await loadKey(path, ...passwords);

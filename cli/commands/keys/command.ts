@@ -1,3 +1,5 @@
+import { writeMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
+import { unusedKeyMarkIn } from '#config/home-layout.ts';
 import { createKey } from '#keys/keystore.ts';
 import { findKey, keysDirectory, listSelectedKeys, withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
@@ -51,7 +53,11 @@ function createCommand(): Command {
       checkMnemonicFlags(flags);
       const protection = await chooseProtection(flags);
       const create = flags.mnemonic || flags.mnemonicOut !== undefined ? createKeyWithMnemonic : createKey;
-      await showKey(await create(keysDirectory(flags), { ...protection, name: flags.name }, flags.mnemonicOut), flags);
+      const directory = keysDirectory(flags);
+      const key = await create(directory, { ...protection, name: flags.name }, flags.mnemonicOut);
+      // `init` takes the key of this name for the home's own.
+      if (key.name === 'validator') writeMark(unusedKeyMarkIn(directory), key.address);
+      await showKey(key, flags);
     });
 }
 

@@ -1,4 +1,6 @@
 import { Option } from 'commander';
+import { eraseMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
+import { unusedKeyMarkIn } from '#config/home-layout.ts';
 import { deriveChildSeed, MAX_CHILD_INDEX } from '#keys/derive-key.ts';
 import { createKey, writeSecretFile } from '#keys/keystore.ts';
 import { PORTABLE_FORMATS, type PortableFormat, portableKey, readPortableKey } from '#keys/portable-key.ts';
@@ -117,5 +119,9 @@ export function parseIndex(name: string, text: string): number {
 /** Stores a key and prints it. @param typed the password that the user has already typed */
 export async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
   const protection = await chooseProtection(flags, typed);
-  await showKey(await createKey(keysDirectory(flags), { ...protection, name: flags.name, seed }), flags);
+  const directory = keysDirectory(flags);
+  const key = await createKey(directory, { ...protection, name: flags.name, seed });
+  // A key that returns to the home that created it has been elsewhere.
+  if (key.name === 'validator') eraseMark(unusedKeyMarkIn(directory));
+  await showKey(key, flags);
 }

@@ -19,6 +19,7 @@ import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { devnetGenesis, newDevnetKey } from '#config/devnet.ts';
 import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
 import { loadConfig, traceConfig } from '#config/load.ts';
+import { holdUnlessUnused } from '#config/unrecorded-key.ts';
 import { encodeKeyFile } from '#keys/key-format.ts';
 import { loadKey, loadKeys } from '#keys/keystore.ts';
 import { CodedError } from '#runtime/errors.ts';
@@ -265,13 +266,27 @@ test('a new network keeps one archive, on its first validator', async () => {
   assert.deepEqual(isArchive, [false, false, true, false, false]);
 });
 
-test("a validator key on a new volume waits for its record or a later stake, unless it is a founder's", async () => {
-  const holdOf = async (key: Parameters<typeof mountKey>[0]): Promise<string | undefined> => {
+test('a validator key on a new volume waits for its record or a later stake, except at a launch', async () => {
+  const founder = newDevnetKey();
+  const cases = [
+    [founder, 'node.example.org:1', '2999', undefined],
+    [founder, 'node.example.org:1', '2020', 'unrecorded'],
+    [newDevnetKey(), 'node.example.org:1', '2999', 'unrecorded'],
+    [founder, 'net-validator-1.ns.svc:1', '2020', undefined],
+    [founder, 'net-validator-1-sentry.ns.svc:1', '2020', undefined],
+    [founder, 'net-validator-1.other.svc:1', '2020', 'unrecorded'],
+  ] as const;
+  for (const [key, serviceUrl, year, hold] of cases) {
     const layout = newHome();
-    await prepareHome(layout, { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey(key) });
-    return RecordFile.inspect(loadConfig(layout.home).signer.record_file)?.stored.guard.hold?.reason;
-  };
-  assert.deepEqual([await holdOf(validators[0]), await holdOf(newDevnetKey())], [undefined, 'unrecorded']);
+    const entries = { genesis_time: `${year}-01-01T00:00:00Z` };
+    const text = devnetGenesis({ chainId: 'a', validators: [{ ...founder, serviceUrl }], funded: [], entries });
+    const sources = { config: mount('{}'), genesis: mount(text), validatorKey: await mountKey(key) };
+    await prepareHome(layout, sources, { POD_NAMESPACE: 'ns', POD_NAME: 'net-validator-1-0' });
+    const config = loadConfig(layout.home);
+    await holdUnlessUnused({ layout, config, genesis: parseGenesis(text) });
+    const found = RecordFile.inspect(config.signer.record_file);
+    assert.equal(found?.stored.guard.hold?.reason, hold, `${serviceUrl} in ${year}`);
+  }
 });
 
 test('a full node keeps the key that it was given first, and needs no other node to restart', async () => {

@@ -1,20 +1,22 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { writeMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
 import { fromBech32 } from '#chain/encoding/address-text.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { applyEnvironment, type Environment } from '#config/environment.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
 import { checkConfig, parseConfigText, readConfigText } from '#config/load.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '#config/schema.ts';
+import { holdNewRecord } from '#config/unrecorded-key.ts';
 import { newKeyFile, parseKeyFile } from '#keys/key-format.ts';
 import { listKeys } from '#keys/keystore.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { readText } from '#runtime/io/files/file.ts';
 import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
-import { holdNewRecord } from '../signer/unrecorded-key.ts';
 import { chooseDefaultRetention } from './default-retention.ts';
 import { MOVED_VARIABLE, needsNewIdentity, removeIdentity, type VolumeUser, writeOwner } from './volume-owner.ts';
 import { tryWrite, tryWriteWithReserve, writeIfChanged } from './volume-writes.ts';
@@ -98,10 +100,12 @@ export async function prepareHome(
     if (genesis) {
       if (!existsSync(layout.genesis)) await installGenesis(layout, genesis, sources);
       mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
-      if (validator && !hasValidatorKey)
-        holdUnlessFounder(resolve(layout.home, settings.signer.record_file), genesis, validator);
-      // A full node also needs a key, which is never staked.
-      if (!validator && !existsSync(layout.validatorKey)) writeKey(await newKeyFile(), layout.keys, 'validator');
+      if (validator && !hasValidatorKey) {
+        const owner = { address: fromHex(validator.address), networkId: genesis.genesis.networkId };
+        if (isLaunch(genesis, validator, user)) markUnused(layout, validator.address);
+        else holdNewRecord(resolve(layout.home, settings.signer.record_file), owner);
+      }
+      if (!validator && !existsSync(layout.validatorKey)) await createFullNodeKey(layout);
       retention = chooseDefaultRetention(layout, parsed.value as NodeConfigInput, isFirstValidator(genesis, validator));
     }
     if (validator) writeKey(validator.text, layout.keys, 'validator');
@@ -143,10 +147,28 @@ function isFirstValidator({ genesis }: LoadedGenesis, key: MountedKey | undefine
   return toHex(first.address) === key?.address;
 }
 
-/** A key on a new volume may have signed on a lost one. A founder's must sign the first block without an operator. */
-function holdUnlessFounder(recordFile: string, { genesis }: LoadedGenesis, key: MountedKey): void {
-  if (genesis.validators.some(({ address }) => toHex(address) === key.address)) return;
-  holdNewRecord(recordFile, { address: fromHex(key.address), networkId: genesis.networkId });
+/**
+ * A key on a new volume may have signed on a lost one, except a founder's before the genesis time. A DevNet and the
+ * operator's networks begin before their volumes exist. Their genesis files name each pod's own Service.
+ */
+function isLaunch({ genesis }: LoadedGenesis, key: MountedKey, { pod }: VolumeUser): boolean {
+  const entry = genesis.validators.find(({ address }) => toHex(address) === key.address);
+  if (entry === undefined) return false;
+  const [, service, namespace] = /^([^.]+?)(?:-sentry)?\.([^.]+)\.svc:\d+$/.exec(entry.serviceUrl) ?? [];
+  return pod === `${namespace}/${service}-0` || systemClock.now() < genesis.genesisTime_ms;
+}
+
+/** A full node also needs a key, which is never staked. */
+async function createFullNodeKey(layout: HomeLayout): Promise<void> {
+  const text = await newKeyFile();
+  markUnused(layout, parseKeyFile(text, layout.validatorKey).address);
+  writeKey(text, layout.keys, 'validator');
+}
+
+/** Call it before the key is written, because a start that finds the key does not repeat it. */
+function markUnused({ keys, unusedKeyMark }: HomeLayout, address: string): void {
+  mkdirSync(keys, { recursive: true, mode: 0o700 });
+  writeMark(unusedKeyMark, address);
 }
 
 /** The pod's name comes from variables, which the images of earlier releases ignore. */

@@ -41,21 +41,17 @@ export async function runLocalnet(options: LocalnetOptions): Promise<number> {
   requireNoGateway(options.directory);
   const layout = localnetLayout(options.directory);
   const screen = new Screen(options.json ? process.stderr : process.stdout);
-  const interrupt = watchInterrupt();
+  using interrupt = watchInterrupt();
   const host = { script: options.script, note: (text: string) => screen.print(text) };
-  try {
-    return await withLocalnet(layout, options, host, async (network) => {
-      let code = EXIT_FAILED;
-      try {
-        code = await run(options, layout, network, screen, interrupt);
-        return code;
-      } finally {
-        if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
-      }
-    });
-  } finally {
-    interrupt.detach();
-  }
+  return await withLocalnet(layout, options, host, async (network) => {
+    let code = EXIT_FAILED;
+    try {
+      code = await run(options, layout, network, screen, interrupt);
+      return code;
+    } finally {
+      if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
+    }
+  });
 }
 
 function repeatText({ mode, seed }: ChaosChoice, network: Localnet): string {

@@ -56,7 +56,7 @@ function addCommand(): Command {
 }
 
 function removeCommand(): Command {
-  const examples = ['203.0.113.7:42069', '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5 --node 1'];
+  const examples = ['203.0.113.7:42069', '"$PEER_ID" --node 1'];
   return subcommand('remove', 'Disconnect a peer and stop dialling it. It may still connect to this node', examples)
     .argument('<peer>', PEER)
     .action((peer: string, flags: CommonFlags) =>
@@ -68,10 +68,7 @@ function removeCommand(): Command {
 }
 
 function banCommand(): Command {
-  const examples = [
-    '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5',
-    'a81ee35ae520e0c3449bfb127290688bacec2635 --for 30m --node 1',
-  ];
+  const examples = ['"$PEER_ID"', 'a81ee35ae520e0c3449bfb127290688bacec2635 --for 30m --node 1'];
   return subcommand('ban', 'Disconnect a peer and refuse all connections with it for a time', examples)
     .argument('<peer>', PEER)
     .option('--for <duration>', 'length of the ban, such as 90s, 30m, 12h or 7d (default: 24h)', parseDuration)
@@ -82,9 +79,7 @@ function banCommand(): Command {
 }
 
 function unbanCommand(): Command {
-  return subcommand('unban', 'Lift a ban. Name the peer as `potoroo peer list` shows it among the bans', [
-    '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5',
-  ])
+  return subcommand('unban', 'Lift a ban. Name the peer as `potoroo peer list` shows it among the bans', ['"$PEER_ID"'])
     .argument('<peer>', PEER)
     .action((peer: string, flags: CommonFlags) =>
       change({ kind: 'unban', peer }, flags, ({ peer, changed }) =>

@@ -108,7 +108,8 @@ async function list(client: NodeClient, address: string | undefined, flags: Flag
     reason: flags.reason,
     direction: flags.direction,
     sort: flags.sort ?? (flags.csv ? 'asc' : 'desc'),
-    cursor: flags.cursor,
+    // As the CSV export may have written it.
+    cursor: flags.cursor?.replace(/^'/, ''),
     per_page: Math.min(room, MAX_PER_PAGE),
     allow_pruned: flags.allowPruned,
     with_opening_balances: flags.withOpeningBalances,

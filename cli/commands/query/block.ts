@@ -1,7 +1,7 @@
 import { type Block, type BlockSummary, listBlocks } from '#api/routes/blocks.ts';
 import { getRetention } from '#api/routes/node.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 
 type Row = [name: string, value: string];
 

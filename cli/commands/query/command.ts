@@ -2,7 +2,7 @@ import { parseAnswer } from '#api/client/node-error.ts';
 import { getBlock } from '#api/routes/blocks.ts';
 import { getGovernance, getParam } from '#api/routes/governance/governance.ts';
 import { getHeight } from '#api/routes/height.ts';
-import { getAccount, getBalance, getSupply } from '#api/routes/holders/accounts.ts';
+import { getAccount, getSupply } from '#api/routes/holders/accounts.ts';
 import type { RequestOf, ResponseOf, Route } from '#api/routes/route.ts';
 import { type CommittedTx, getTx } from '#api/routes/transactions/transactions.ts';
 import { formatTokens } from '#api/text/amounts.ts';
@@ -16,7 +16,7 @@ import { readAddressFormat, withBech32, withPokt } from '../../client/text/displ
 import { readTransfersOf, summarizeTransfer } from '../../client/text/transfers.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
-import { note, print, printJsonText } from '../../terminal/terminal.ts';
+import { note, print, printJson, printJsonText } from '../../terminal/terminal.ts';
 import { explainParam, formatGovernance } from '../governance/state.ts';
 import { balanceChangesCommand } from './balance-changes-command.ts';
 import { balancesCommand } from './balances-command.ts';
@@ -24,7 +24,6 @@ import { showBlock } from './block.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
-import { readPoolAccount } from './pool-account.ts';
 import { transferCommand } from './transfer-command.ts';
 import { voucherChangesCommand } from './voucher-changes-command.ts';
 
@@ -45,11 +44,9 @@ interface Query<R extends Route> {
   readonly example: string;
   /** A function, so that only the query that runs builds its schemas. */
   readonly route: () => R;
-  /** The route to use instead with `--json`. */
-  readonly jsonRoute?: () => Route;
-  request(argument: string, height: number): RequestOf<R>;
-  /** Gives the response in place of the route, with its JSON text. Null if the route is to be asked. */
-  substitute?(client: NodeClient, argument: string, height: number): Promise<[ResponseOf<R>, json: string] | null>;
+  request(argument: string, height: number | undefined): RequestOf<R>;
+  /** What `--json` prints. Default: the response. */
+  json?(response: ResponseOf<R>): object;
   show(response: ResponseOf<R>, client: NodeClient): Rows | Promise<Rows>;
   /** A line for people below the value. It goes to standard error, because scripts read the value. */
   readonly aside?: (value: string) => string;
@@ -99,10 +96,6 @@ const queryCommands = (): Command[] => [
     example: 'account alice --height 12',
     route: () => getAccount,
     request: (text, height) => ({ address: text, height }),
-    substitute: async (...query) => {
-      const pool = await readPoolAccount(...query);
-      return pool && [pool, JSON.stringify(pool)];
-    },
     show: async ({ address, coins }, client) => [
       ['address', withBech32(address, await readAddressFormat(client))],
       ...coins.map(({ amount, denom }): [string, string] => [formatDenom(denom), withPokt(amount)]),
@@ -114,14 +107,9 @@ const queryCommands = (): Command[] => [
     argument: address,
     atHeight: true,
     example: 'balance alice',
-    // A balance can exceed the precision of JSON.parse, so the text output uses the account route's string.
     route: () => getAccount,
-    jsonRoute: () => getBalance,
     request: (text, height) => ({ address: text, height }),
-    substitute: async (...query) => {
-      const pool = await readPoolAccount(...query);
-      return pool && [pool, `{"balance":${pool.coins[0]!.amount}}`];
-    },
+    json: ({ coins }) => ({ balance: coins[0]?.amount ?? '0' }),
     show: ({ coins }) => [['balance', coins[0]?.amount ?? '0']],
     aside: (upokt) => `= ${formatTokens(upokt)}`,
   }),
@@ -200,19 +188,16 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
   const height = parseHeightArgument(flags.height);
   const ask = async (client: NodeClient): Promise<void> => {
     const request = query.request(argument, height);
-    const [response, json] = (await query.substitute?.(client, argument, height)) ?? [];
-    if (flags.json && json !== undefined) return printJsonText(json);
-    if (flags.json) {
-      const { method, path } = (query.jsonRoute ?? query.route)();
+    if (flags.json && !query.json) {
+      const { method, path } = query.route();
       const text = await (method === 'GET' ? client.get(path) : client.post(path, request));
       parseAnswer(client.url, text);
       // Print the original text, because parsing would round large numbers.
       return printJsonText(text);
     }
-    const rows = await query.show(
-      response ?? ((await client.call(query.route() as Route, request as never)) as ResponseOf<R>),
-      client,
-    );
+    const response = (await client.call(query.route() as Route, request as never)) as ResponseOf<R>;
+    if (flags.json) return printJson(query.json?.(response));
+    const rows = await query.show(response, client);
     const width = Math.max(14, ...rows.map(([name]) => name.length));
     print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
     if (query.aside) note(`${''.padEnd(width)}  ${query.aside(rows[0]![1])}`);

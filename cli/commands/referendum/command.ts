@@ -78,7 +78,7 @@ function submit(
     const made = await toSubmission(client, { signer, title, messages: changes }, flags);
     if (changes.length === 0) return made;
     note(describeMessage(made.message));
-    return { ...made, confirm: () => confirmSigning('Submit this referendum?', flags) };
+    return { ...made, isFromFile: true, confirm: () => confirmSigning('Submit this referendum?', flags) };
   });
 }
 

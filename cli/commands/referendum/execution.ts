@@ -3,9 +3,9 @@ import type { Message } from '#chain/transactions/messages.ts';
 import type { Referendum } from '#sdk/client/queries/types.ts';
 import { readReferenda } from '#sdk/client/review/read-state.ts';
 import { findRivals } from '#sdk/client/review/referenda.ts';
+import { tryDryRun } from '#sdk/client/transactions/forecast.ts';
 import { prepareTransaction } from '#sdk/client/transactions/prepare.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-import { tryDryRun } from '../../client/forecast.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 
 /** Tries a referendum's messages on today's state. Null if the node cannot tell. @param message submits or executes it */

@@ -7,6 +7,7 @@ import { formatTokens } from '#api/text/amounts.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { decodeMessage } from '#chain/transactions/message-codecs.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import { executeReferendum } from '#sdk/client/transactions/holder-messages.ts';
 import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
@@ -15,7 +16,6 @@ import { forecastParams } from '../../client/params/read-changes.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { type FormatHeight, readDeadlines } from '../../client/text/dates.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -65,7 +65,7 @@ export function showCommand(): Command {
     .action(async (id: number, flags: QueryFlags) => {
       const referendum = await queryNode(flags, async (client, height) => {
         const found = await client.call(getReferendum, { id, height });
-        return height === 0 ? ((await unlessUnavailable(withExecution(client, found))) ?? found) : found;
+        return height === undefined ? ((await unlessUnavailable(withExecution(client, found))) ?? found) : found;
       });
       if (flags.json) return printJson(referendum);
       const [display, deadline] = await Promise.all([displayOf(flags), queryNode(flags, readDeadlines)]);

@@ -1,10 +1,9 @@
 import { toHex } from '#chain/encoding/hex.ts';
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError, unlessUnavailable } from '#runtime/errors.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import type { Sender } from '../../client/sender.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { readAddressFormat } from '../../client/text/display.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { note } from '../../terminal/terminal.ts';
 import { VALIDATOR } from '../staking/actor-types.ts';
 import { validatorsOwnedBy } from '../staking/owned-validators.ts';

@@ -60,7 +60,7 @@ The owner sets the prices and earns 2.5 % of every paid claim. Only acl_owner ca
         methods: parseMethods(flags),
       });
       await submitMessage(wanted, flags, async (key, client) => {
-        const owner = (await findService(client, id, 0))?.owner;
+        const owner = (await findService(client, id))?.owner;
         if (owner) {
           const text = `service ${id} already belongs to ${owner}. Its owner can use \`potoroo service edit\``;
           throw new CodedError('SERVICE_TAKEN', text, { owner });
@@ -102,7 +102,7 @@ export function editCommand(): Command {
 
 /** Otherwise, editing an unknown ID would add it and cost add_service_fee. @throws SERVICE_UNKNOWN, SERVICE_TAKEN */
 async function readOwnService(client: NodeClient, id: string, address: string): Promise<Offer> {
-  const service = await findService(client, id, 0);
+  const service = await findService(client, id);
   if (!service?.owner)
     throw new CodedError('SERVICE_UNKNOWN', `nobody has added ${id}. Use \`potoroo service add\``, { id });
   if (service.owner === address) return service;

@@ -9,7 +9,7 @@ import type { NodeClient } from '#sdk/node/node-client.ts';
 export const ID_HELP = 'service ID: four letters or digits';
 
 /** The service in the state, or null. */
-export function findService(client: NodeClient, id: string, height: number): Promise<ServiceJson | null> {
+export function findService(client: NodeClient, id: string, height?: number): Promise<ServiceJson | null> {
   return orNull(client.call(getService, { id, height }), 'SERVICE_UNKNOWN');
 }
 

@@ -7,13 +7,15 @@ import type { RecordContent, RecordOwner } from '#actors/pocket/signer/core/reco
 import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
 import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import { MESSAGE_VOTE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
-import { fromHex } from '#chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
 import { createKey } from '#keys/keystore.ts';
 import { localnetLayout } from '#local-network/files.ts';
 import { prepareNetwork } from '#local-network/setup/network.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { potoroo } from '#test/support/command.ts';
+import { setConfig } from '#test/support/edit-config.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { runCommand } from '../../testing/in-process.ts';
 import { signerHome } from './home.ts';
 import { holdUnrecordedKey } from './unrecorded-key.ts';
@@ -255,6 +257,29 @@ describe('potoroo signer', () => {
     assert.equal(start.code, 1);
     assert.match(start.stderr, /error KEY_PASSWORD_MISSING: .*password_file.*signer serve/);
     assert.equal(existsSync(join(home.home, 'database')), false);
+  });
+
+  it('prints the peer ID of a home that has neither run nor been given a remote signer, and keeps it', async () => {
+    const home = homeAt('identified', 0n);
+    const { stdout } = await signer('id', '--home', home.home);
+    setConfig(home, { signer: { remote: `/ip4/127.0.0.1/tcp/1/p2p/${stdout.trim()}` } });
+    assert.equal(`${(await statusOf(home)).peer_id}\n`, stdout);
+  });
+
+  it('refuses a peer with a guessable key on both sides of the connection', async () => {
+    const home = homeAt('guessable', 0n);
+    const idOf = async (seed: string): Promise<string> => {
+      writeFileSync(join(home.keys, 'signer-link.key'), seed, { mode: 0o600 });
+      return (await signer('id', '--home', home.home)).stdout.trim();
+    };
+    const sound = await idOf(toHex(sha256(Uint8Array.of(1))));
+    for (const seed of ['1'.padStart(64, '0'), 'ff'.padEnd(64, '0'), '07'.repeat(32)]) {
+      const id = await idOf(seed);
+      const { stderr } = await signer('serve', '--home', home.home, '--allow', `${sound},${id}`);
+      assert.match(stderr, new RegExp(`^error SIGNER_PEER_GUESSABLE: --allow has the peer ID ${id},.*signer id`));
+      setConfig(home, { signer: { remote: `/ip4/127.0.0.1/tcp/1/p2p/${id}` } });
+    }
+    assert.match((await potoroo('start', '--home', home.home)).stderr, /error SIGNER_PEER_GUESSABLE: signer\.remote/);
   });
 
   it('rejects a file that is not an export, or is for another key or network', async () => {

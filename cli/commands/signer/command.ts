@@ -1,15 +1,21 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { eraseMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { findLaunchProblem } from '#config/launch-check.ts';
-import { type CommonFlags, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { loadConfig } from '#config/load.ts';
+import { isUnusedKey, type SignerHome } from '#config/unrecorded-key.ts';
+import { type CommonFlags, resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';
 import { confirm, note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { handoverCommand } from './handover.ts';
-import { recordOwner, type SignerHome, signerHome } from './home.ts';
+import { recordOwner, signerHome } from './home.ts';
 import { formatRecordStatus, type RecordStatus, recordStatus } from './status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './transfer.ts';
+import { warnOfHeldFounder } from './unrecorded-key.ts';
 
 interface ExportFlags extends CommonFlags {
   out: string;
@@ -51,6 +57,7 @@ export function signerCommand(): Command {
     .addCommand(exportCommand())
     .addCommand(importCommand())
     .addCommand(acceptCommand())
+    .addCommand(idCommand())
     .addCommand(serveCommand())
     .addCommand(handoverCommand());
 }
@@ -68,6 +75,7 @@ function statusCommand(): Command {
       showStatus(recordStatus(file, await recordOwner(home), user), file, flags.json);
       const problem = await findLaunchProblem(home.layout);
       if (problem !== null) note(`warning: ${problem}`);
+      await warnOfHeldFounder(home);
     });
 }
 
@@ -78,7 +86,11 @@ function exportCommand(): Command {
     .jsonOption()
     .examples('potoroo signer export --home ./node --out ./record.json')
     .action(async (flags: ExportFlags) => {
-      const { state } = await withRecord(flags, (file, owner) => exportRecord(file, owner, flags.out));
+      const { state } = await withRecord(flags, (file, owner, home) => {
+        // A key that has never been started moves with an empty record.
+        if (isUnusedKey(home, toHex(owner.address))) RecordFile.open(file, owner).file.close();
+        return exportRecord(file, owner, flags.out);
+      });
       const { height, round, step } = state;
       if (flags.json) printJson({ out: flags.out, height, round, step });
       else print(`${flags.out}: exported everything signed up to height ${height}, round ${round}`);
@@ -135,6 +147,7 @@ The node must be stopped.
     .examples(
       'potoroo signer accept --home ./node --sole-signer --height 81250',
       'potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network is halted after 81250',
+      'potoroo signer accept --home ./node --sole-signer --unsigned-from 1        no node has run with this key yet',
     )
     .action(async (flags: AcceptFlags) => {
       if (!flags.soleSigner) throw usageError(`pass --sole-signer to ${SOLE_SIGNER}`);
@@ -142,6 +155,23 @@ The node must be stopped.
         acceptRecord(file, owner, { reached: flags.height, unsignedFrom: flags.unsignedFrom });
         showStatus(recordStatus(file, owner), file, flags.json);
       });
+    });
+}
+
+function idCommand(): Command {
+  return withNode(new Command('id'))
+    .description("Print this home's peer ID for the connection between a node and its remote signer")
+    .jsonOption()
+    .notes(`
+A node's ID belongs in the signer's --allow, and the signer's at the end of the node's signer.remote. Neither needs to
+be running or stopped. The key behind the ID, signer.remote_key_file, is created if it is missing.
+`)
+    .examples('potoroo signer id --home ./node', 'potoroo signer id --home ./signer')
+    .action(async (flags: CommonFlags) => {
+      const { linkPeerId } = await import('./link.ts');
+      const peerId = await linkPeerId(loadConfig(resolveHome(flags).home).signer.remote_key_file);
+      if (flags.json) printJson({ peer_id: peerId });
+      else print(peerId);
     });
 }
 
@@ -161,11 +191,11 @@ function serveCommand(): Command {
     .jsonOption('print the addresses as JSON')
     .notes(`
 The signer's home needs config.json, genesis.json, the validator key and the safety record. The node needs neither
-the key nor the record. To get the peer id for --allow, run \`potoroo signer status\` on the node's home or see its log.
+the key nor the record. To get the peer id for --allow, run \`potoroo signer id\` on the node's home.
 `)
     .examples(
-      'potoroo signer serve --home ./signer --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
-      'potoroo signer serve --home ./signer --listen 10.0.0.2:26659 --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      'potoroo signer serve --home ./signer --allow "$(potoroo signer id --home ./node)"',
+      'potoroo signer serve --home ./signer --listen 10.0.0.2:26659 --allow NODE_PEER_ID,STANDBY_PEER_ID',
     )
     .action(async (flags: ServeFlags) => {
       const home = signerHome(flags);
@@ -217,13 +247,15 @@ function firstHeightIn(text: string): bigint {
 /** Runs an operation on a home's safety record while the home is locked. @throws HOME_IN_USE */
 async function withRecord<T>(
   flags: TargetFlags,
-  work: (file: string, owner: RecordOwner) => T | Promise<T>,
+  work: (file: string, owner: RecordOwner, home: SignerHome) => T | Promise<T>,
 ): Promise<T> {
   const home = signerHome(flags);
   const owner = await recordOwner(home);
   const release = await lockHome(home.layout);
   try {
-    return await work(home.config.signer.record_file, owner);
+    const result = await work(home.config.signer.record_file, owner, home);
+    eraseMark(home.layout.unusedKeyMark);
+    return result;
   } finally {
     release();
   }

@@ -1,20 +1,11 @@
 import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
-import type { Genesis } from '#chain/genesis/genesis.ts';
 import { readGenesis } from '#config/genesis-file.ts';
-import type { HomeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
-import type { NodeConfig } from '#config/schema.ts';
+import type { SignerHome } from '#config/unrecorded-key.ts';
 import { readKeyInfo } from '#keys/keystore.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
-
-/** The home of a node or of a standalone signer. */
-export interface SignerHome {
-  readonly layout: HomeLayout;
-  readonly config: NodeConfig;
-  readonly genesis: Genesis;
-}
 
 /** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_*, and other errors in the home */
 export function signerHome(flags: TargetFlags): SignerHome {

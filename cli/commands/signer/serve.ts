@@ -1,4 +1,5 @@
 import { Registry } from 'prom-client';
+import { refuseGuessablePeers } from '#actors/pocket/signer/core/guessable-peer.ts';
 import { RemoteServer } from '#actors/pocket/signer/io/remote-server.ts';
 import { signerMetrics, signerServerMetrics } from '#actors/pocket/signer/metrics.ts';
 import { Signer } from '#actors/pocket/signer/signer.ts';
@@ -6,6 +7,7 @@ import { createMetricsServer } from '#actors/telemetry/io/server.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { genesisValidators } from '#chain/genesis/genesis.ts';
 import { checkLaunch } from '#config/launch-check.ts';
+import { holdUnlessUnused, type SignerHome } from '#config/unrecorded-key.ts';
 import { readKeyInfo } from '#keys/keystore.ts';
 import { systemClock } from '#runtime/clock.ts';
 import { closeHttp, listenHttp } from '#runtime/io/http/listen.ts';
@@ -17,7 +19,8 @@ import { watchInterrupt } from '../../process/signals.ts';
 import { handOverHomes } from '../../terminal/home-owner.ts';
 import { passwordsFromFile, promptPassword } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-import { recordOwner, type SignerHome } from './home.ts';
+import { recordOwner } from './home.ts';
+import { warnOfHeldFounder } from './unrecorded-key.ts';
 
 export interface ServeOptions {
   /** Multiaddr. */
@@ -31,9 +34,14 @@ export interface ServeOptions {
 
 /**
  * Runs a home's signer as this process, until it is interrupted or fails.
- * @throws KEY_*, SIGNER_RECORD_*, NODE_KEY_*, PORT_BUSY, LISTEN_FAILED
+ * @throws SIGNER_PEER_GUESSABLE, KEY_*, SIGNER_RECORD_*, NODE_KEY_*, PORT_BUSY, LISTEN_FAILED
  */
 export async function serveSigner(home: SignerHome, options: ServeOptions): Promise<void> {
+  refuseGuessablePeers(
+    options.allowed,
+    '--allow',
+    "Remove it, under systemd from ALLOW in /etc/potoroo/signer.env. Allow only the IDs that `potoroo signer id` prints on your nodes' homes.",
+  );
   const { signer: config, log: logConfig } = home.config;
   const { networkId } = home.genesis;
   const validators = genesisValidators(home.genesis).list;
@@ -41,10 +49,12 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   const launch = await checkLaunch(home.layout, home.config);
   if (launch.warning !== null) note(`warning: ${launch.warning}`);
   const passwords = await passwordsOf(config, options.passwordFile);
+  await holdUnlessUnused(home);
+  await warnOfHeldFounder(home);
   const log = createLog('signer', logConfig.file === '' ? { level: logConfig.level } : logConfig);
   const registry = new Registry();
   const signer = await Signer.open(
-    { signer: config, networkId, validators, passwords },
+    { signer: config, networkId, validators, passwords, unusedKeyMark: home.layout.unusedKeyMark },
     { clock: systemClock, log, metrics: signerMetrics(registry) },
   );
   await launch.remember();

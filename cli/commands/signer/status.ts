@@ -1,7 +1,7 @@
-import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { isSameOwner, type RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { type FoundRecord, isNewRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import { decodeQc } from '#chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { ProcessIdentity } from '#runtime/io/files/process-identity.ts';
 import { formatProcess, remoteHostName } from '../../process/lock.ts';
 import { formatFields } from '../../terminal/columns.ts';
@@ -67,13 +67,14 @@ export function recordStatus(
   };
 }
 
-function verdict({ stored, copied }: FoundRecord, { address, networkId }: RecordOwner): Verdict {
-  const { owner, guard } = stored;
-  if (!equalBytes(owner.address, address) || owner.networkId !== networkId) return 'foreign';
+function verdict(found: FoundRecord, owner: RecordOwner): Verdict {
+  const { stored, copied } = found;
+  const { guard } = stored;
+  if (!isSameOwner(stored.owner, owner)) return 'foreign';
   if (copied !== null) return 'copied';
   if (guard.hold !== null) return guard.hold.reason === 'exported' ? 'exported' : 'incomplete';
   if (guard.stale !== null) return 'stale';
-  return guard.fresh && stored.state.height === 0n ? 'new' : 'ready';
+  return isNewRecord(found, owner) ? 'new' : 'ready';
 }
 
 const STEPS = ['none', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];

@@ -5,6 +5,7 @@ import { mergeRecords } from '#actors/pocket/signer/core/merge.ts';
 import { isReplaceable, isSameOwner, type RecordContent, type RecordOwner } from '#actors/pocket/signer/core/record.ts';
 import { checkOwner, type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import { toHex } from '#chain/encoding/hex.ts';
+import { holdNewRecord } from '#config/unrecorded-key.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { readText } from '#runtime/io/files/file.ts';
 
@@ -89,8 +90,11 @@ export interface AcceptOptions {
 export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOptions): RecordContent {
   const { reached, unsignedFrom } = options;
   const found = findOwnRecord(path, owner);
-  // A record that was lost is replaced by one that signs only above the network's height.
-  if (found === null && reached === undefined) throw existsSync(path) ? heightNeeded(UNRECORDED, path) : missing(path);
+  // A record that was lost is replaced by one that signs only above the network's height, or the given one.
+  if (found === null && reached === undefined) {
+    if (existsSync(path)) throw heightNeeded(UNRECORDED, path);
+    if (unsignedFrom === undefined) throw missing(path);
+  }
   if (found !== null) checkHeights(found, options);
   if (unsignedFrom !== undefined) {
     return rewrite(path, owner, ({ state, guard }) => ({
@@ -144,6 +148,8 @@ function findOwnRecord(path: string, owner: RecordOwner): FoundRecord | null {
 }
 
 function rewrite(path: string, owner: RecordOwner, change: (content: RecordContent) => RecordContent): RecordContent {
+  // An interruption must not leave an empty record that signs.
+  if (!existsSync(path)) holdNewRecord(path, owner);
   const { file } = RecordFile.open(path, owner, 'take');
   try {
     const content = change({ state: file.state, guard: file.guard });

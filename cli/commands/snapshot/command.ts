@@ -51,7 +51,7 @@ function createCommand(): Command {
     .action(async ({ out, height, json, ...target }: CreateFlags) => {
       if (existsSync(out))
         throw new CodedError('FILE_UNUSABLE', `${out} exists. Specify a new directory.`, { path: out });
-      const wanted = BigInt(parseHeightArgument(height));
+      const wanted = BigInt(parseHeightArgument(height) ?? 0);
       const [{ withChain }, { createSnapshot }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('#actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),

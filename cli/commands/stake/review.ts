@@ -2,14 +2,14 @@ import { formatTokens } from '#api/text/amounts.ts';
 import { min } from '#chain/encoding/bigint.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import { MAX_ENTRIES } from '#chain/state/delegation/delegator.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
+import { waitForPending } from '#sdk/client/transactions/forecast.ts';
 import { isNearlyAll, minimumDelegationOf } from '#sdk/client/transactions/leaving.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireRule } from '../../client/require-rule.ts';
-import { waitForPending } from '../../client/sending/pending.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import type { Parties } from './effects.ts';
 

@@ -1,11 +1,10 @@
 import { refuseShortened } from '#api/text/recipient.ts';
-import { CodedError, hasCode } from '#runtime/errors.ts';
+import { CodedError, hasCode, unlessUnavailable } from '#runtime/errors.ts';
 import type { Actor } from '#sdk/client/queries/types.ts';
 import { withClient } from '#sdk/node/node-client.ts';
 import { resolveAddress } from '../../client/address.ts';
 import { resolveNode, type TargetFlags } from '../../client/resolve-node.ts';
 import { readAddressFormat } from '../../client/text/display.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note } from '../../terminal/terminal.ts';
 

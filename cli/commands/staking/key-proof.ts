@@ -1,7 +1,7 @@
 import { offlineLifetime, VALID_BLOCKS } from '#api/client/lifetime.ts';
 import { addressOf } from '#chain/encoding/address.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
-import { needsKeyProof, requireKeyProof, signKeyProof } from '#chain/transactions/key-proof.ts';
+import { needsKeyProof, requireKeyProof } from '#chain/transactions/key-proof.ts';
 import type { KeyProof, Message } from '#chain/transactions/messages.ts';
 import type { LoadedKey } from '#keys/keystore.ts';
 import { orNull } from '#runtime/errors.ts';
@@ -9,6 +9,7 @@ import { fetchNetworkId } from '#sdk/client/transactions/prepare.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { openKey } from '../../client/find-key.ts';
 import { readGroup } from '../../client/propose.ts';
+import { reviewProofOutput } from '../../client/review/sign.ts';
 import type { SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -48,7 +49,9 @@ export async function withKeyProof(stake: Message, client: NodeClient, flags: Su
   }
   const lifetime = flags.validFor ?? (flags.generateOnly ? offlineLifetime(await client.health()) : VALID_BLOCKS);
   const height = earliest + votingBlocks + BigInt(lifetime) + MARGIN_BLOCKS;
-  return { ...stake, keyProof: signKeyProof(key.seed, { networkId, output: stake.output, height }) };
+  // The dry run of the stake's own review already shows the proof to the node.
+  const prove = await reviewProofOutput(client, { output: toHex(stake.output), signer: toHex(stake.signer) }, flags);
+  return { ...stake, keyProof: prove({ networkId, height }, key) };
 }
 
 /** Null unless the key is the home's validator key, or in the key directory. */

@@ -1,6 +1,5 @@
 import { readRecipient } from '#api/text/recipient.ts';
 import { fetchNetworkId } from '#sdk/client/transactions/prepare.ts';
-import { proveKey } from '#sdk/client/transactions/prove-key.ts';
 import { ADDRESS_FORMS, addressText } from '../../client/address.ts';
 import { openKey, withKeysDirectory } from '../../client/find-key.ts';
 import { connect } from '../../client/network/connect.ts';
@@ -13,8 +12,7 @@ import {
   withNode,
 } from '../../client/resolve-node.ts';
 import { type ReviewFlags, withReview } from '../../client/review/options.ts';
-import { reviewAddress } from '../../client/review/read-hazards.ts';
-import { signerOf } from '../../client/sender.ts';
+import { reviewProofOutput, type SignKeyProof } from '../../client/review/sign.ts';
 import { displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -49,10 +47,9 @@ A proof cannot be withdrawn, and by default lasts one to two days.
       'potoroo validator prove-key bob --key ./validator.json --network-id mainnet-1 --valid-until 900000',
     )
     .action(async (given: string, flags: ProveKeyFlags) => {
-      const terms = await resolveTerms(given, flags);
+      const { output, networkId, height, prove } = await resolveTerms(given, flags);
       const key = await (flags.key === undefined ? openHomeValidatorKey(flags) : openKey(flags.key, flags));
-      const proof = formatKeyProof(await proveKey(signerOf(key), terms));
-      const { output, networkId, height } = terms;
+      const proof = formatKeyProof(prove({ networkId, height }, key));
       // With --network-id, there may be no node, or one of another network.
       const last = flags.networkId === undefined ? (await displayOf(flags)).height(height) : height;
       note(`${output} can stake validator ${key.address} on ${networkId} up to height ${last}`);
@@ -71,19 +68,19 @@ A proof cannot be withdrawn, and by default lasts one to two days.
 async function resolveTerms(
   output: string,
   flags: ProveKeyFlags,
-): Promise<{ output: string; networkId: string; height: bigint }> {
+): Promise<{ output: string; networkId: string; height: bigint; prove: SignKeyProof }> {
   const { networkId, validUntil } = flags;
   if (validUntil !== undefined && !/^[1-9]\d{0,14}$/.test(validUntil))
     throw usageError('--valid-until must be a height above 0');
   if (networkId !== undefined && validUntil !== undefined) {
     const { address } = readRecipient(await addressText(output, flags), await localAddressPrefix(flags));
-    await reviewAddress(null, address, flags);
-    return { output: address, networkId, height: BigInt(validUntil) };
+    const prove = await reviewProofOutput(null, { output: address }, flags);
+    return { output: address, networkId, height: BigInt(validUntil), prove };
   }
   return connect(resolveNode(flags), async (client) => {
     const address = await resolveRecipient(output, flags);
-    await reviewAddress(client, address, flags);
     return {
+      prove: await reviewProofOutput(client, { output: address }, flags),
       output: address,
       networkId: networkId ?? (await fetchNetworkId(client)),
       height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),

@@ -2,13 +2,13 @@ import { readAllPages } from '#api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '#api/routes/actors.ts';
 import { listValidatorPerformance } from '#api/routes/holders/explorer.ts';
 import { formatTokens } from '#api/text/amounts.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import type { FormatHeight } from '../../client/text/dates.ts';
 import { type Display, displayOf, withBech32, withPokt } from '../../client/text/display.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { formatUptime } from '../../client/text/uptime.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
@@ -86,7 +86,7 @@ export function statusCommand({ name }: ActorType): Command {
         given === undefined ? (await readHomeValidatorKey(flags.home)).address : await resolveAddress(given, flags);
       const [shown, uptime] = await queryNode(flags, async (client, height) => {
         const one = await client.call(ACTOR_ROUTES[name].get, { address, height });
-        const hasUptime = name === VALIDATOR.name && height === 0;
+        const hasUptime = name === VALIDATOR.name && height === undefined;
         return [actorJson(one), hasUptime ? await unlessUnavailable(readUptime(client, one.address)) : null] as const;
       });
       if (flags.json) printJson({ ...shown, ...uptime });

@@ -37,18 +37,17 @@ export async function waitInMaintenance(file: string, home: string): Promise<voi
     traces: undefined,
     log: createLog('maintenance', { level: 'silent' }),
   });
-  const { interrupted, detach } = watchInterrupt();
-  let isInterrupted = false;
-  void interrupted.then(() => {
-    isInterrupted = true;
-  });
   try {
+    using interrupt = watchInterrupt();
+    let isInterrupted = false;
+    void interrupt.interrupted.then(() => {
+      isInterrupted = true;
+    });
     await listenHttp(server, { ...loadConfig(home).telemetry, address_file: '', section: 'telemetry' });
     note(`in maintenance: the node is stopped, and commands can use ${home}`);
     while (!isInterrupted && (await isInMaintenance(file))) await sleep(POLL_MS);
     if (!isInterrupted) note('maintenance has ended: exiting, so that the node is started again');
   } finally {
-    detach();
     await closeHttp(server);
   }
 }

@@ -1,10 +1,10 @@
 import { probeRelayRoles, refreshUrlChecks } from '#actors/pocket/relay/status/probe.ts';
 import { setTokenName } from '#api/text/amounts.ts';
+import { unlessUnavailable } from '#runtime/errors.ts';
 import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/resolve-node.ts';
 import { addDates } from '../../client/text/dates.ts';
 import { displayOf } from '../../client/text/display.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/display/table.ts';

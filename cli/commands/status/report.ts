@@ -187,11 +187,8 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
   following: 'following the chain',
 };
 
-/**
- * The text output: four lines for a node, those of its relay roles, and two for each further problem.
- * @param isTerminal adds thousands separators, which released scripts do not expect
- */
-export function formatStatusReport(report: StatusReport, isTerminal: boolean = process.stdout.isTTY): string[] {
+/** The text output: four lines for a node, those of its relay roles, and two for each further problem. */
+export function formatStatusReport(report: StatusReport): string[] {
   const { state } = report;
   const problems = inTermsOfUrls(report.problems, report);
   const lines = [`state    ${stateText(report)}`];
@@ -205,8 +202,7 @@ export function formatStatusReport(report: StatusReport, isTerminal: boolean = p
     lines.push(`history  blocks from ${report.blocks_from} on; ${cause}`);
   }
   if (report.state_size) lines.push(stateSizeLine(report.state_size));
-  const formatPokt = (pokt: string): string => (isTerminal ? BigInt(pokt).toLocaleString('en-US') : pokt);
-  lines.push(...describeTakeover(report.takeover ?? null, formatPokt).map((line) => `stake    ${line}`));
+  lines.push(...describeTakeover(report.takeover ?? null).map((line) => `stake    ${line}`));
   lines.push(...report.standbys.map(standbyLine), ...formatRelayRoles(report, Date.now()));
   for (const warning of report.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');

@@ -85,11 +85,10 @@ test('before the genesis time, a node waits for the launch', () => {
   assert.match(lines({ health: { ...HEALTH, height: 0 } })[0]!, /voting at height 0/);
 });
 
-test('only a terminal gets thousands separators', () => {
+test('the cost of a takeover has thousands separators', () => {
   const takeover = { third_of_votes_pokt: '900000', unopposed_referendum_pokt: null, opposed_referendum_pokt: null };
   const report = buildStatusReport({ ...HEALTHY, takeover }, NOW_MS);
-  assert.match(formatStatusReport(report, true).join(), /stake {4}900,000 POKT/);
-  assert.match(formatStatusReport(report, false).join(), /stake {4}900000 POKT/);
+  assert.match(formatStatusReport(report).join(), /stake {4}900,000 POKT/);
 });
 
 test('a warning is shown, and is no problem', () => {

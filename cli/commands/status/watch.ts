@@ -27,15 +27,13 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
 /** Ends when the node stops, goes silent or refuses to subscribe, as a restricted node does. */
 async function* nodeEvents(url: string | null | undefined): AsyncGenerator<unknown> {
   if (!url) return;
-  const client = new NodeClient(url, { retries: 0 });
+  using client = new NodeClient(url, { retries: 0 });
   try {
     for await (const { data } of readEventStream(client, 'events=node', { silenceMs: SILENCE_MS })) {
       if (data !== undefined) yield data;
     }
   } catch {
     // The next probe reports the cause.
-  } finally {
-    client.close();
   }
 }
 

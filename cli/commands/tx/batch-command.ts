@@ -52,7 +52,7 @@ function submitBatch(files: string[], flags: Flags): Promise<void> {
     const message = batch({ signer, messages: inner.map((part) => part.message) });
     note(describeMessage(message));
     const confirm = () => confirmSigning('Sign this batch?', flags);
-    return { message, shown: { signer, messages: files.length }, confirm };
+    return { message, shown: { signer, messages: files.length }, isFromFile: true, confirm };
   });
 }
 

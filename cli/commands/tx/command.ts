@@ -1,13 +1,13 @@
 import { toBech32 } from '#chain/encoding/address-text.ts';
-import { checkSigner, signerAddress, signTransaction } from '#sdk/client/transactions/sign.ts';
+import { checkSigner, signerAddress } from '#sdk/client/transactions/sign.ts';
 import { invalidFile, isSigned } from '#sdk/client/transactions/transaction-file.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { openKey, withKeys } from '../../client/find-key.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
 import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
 import { type ReviewFlags, withReview } from '../../client/review/options.ts';
-import { reviewOffline } from '../../client/review/read-hazards.ts';
-import { findSender, signerOf } from '../../client/sender.ts';
+import { reviewOffline } from '../../client/review/sign.ts';
+import { findSender } from '../../client/sender.ts';
 import {
   type BroadcastFlags,
   dryRunFile,
@@ -53,7 +53,7 @@ function signCommand(): Command {
     .option('--yes', 'do not ask for confirmation', false)
     .jsonOption('print the signed file on one line')
     .examples('potoroo tx sign unsigned.json > signed.json')
-    .action(sign);
+    .action(signFile);
 }
 
 function broadcastCommand(): Command {
@@ -69,7 +69,7 @@ function broadcastCommand(): Command {
     });
 }
 
-async function sign(file: string, given: string | undefined, flags: SignFlags): Promise<void> {
+async function signFile(file: string, given: string | undefined, flags: SignFlags): Promise<void> {
   const transaction = readTransaction(file);
   if (isSigned(transaction)) throw invalidFile(`${file} is already signed. Send it with \`potoroo tx broadcast\``);
   if (transaction.signsText)
@@ -86,10 +86,10 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
   await learnTokenOffline(flags, networkId);
   const lines = describeTransaction(transaction);
   note(flags.bech32 ? withBech32(lines, await localAddressPrefix(flags)) : lines);
-  await reviewOffline(transaction.message, { ...flags, networkId });
+  const sign = await reviewOffline(transaction.message, { ...flags, networkId });
   const key = await openKey(wanted, flags);
   await confirmSigning('Sign this transaction?', flags);
-  printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
+  printTransactionFile(await sign(transaction, key), flags.json);
 }
 
 /** Adds the Bech32 form to each row whose value is an address of this chain. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import { fingerprint, isSample } from './fingerprint.ts';
 
 const body = fc.record({
@@ -13,8 +13,8 @@ const body = fc.record({
   list: fc.array(fc.uint8Array({ maxLength: 16 }), { maxLength: 10 }),
 });
 
-test('equal content has the same fingerprint, whatever holds the bytes', () => {
-  fc.assert(
+test('equal content has the same fingerprint, whatever holds the bytes', async () => {
+  await fc.assert(
     fc.property(body, (one) => {
       const copy = { ...one, hash: Buffer.from(one.hash), list: one.list.map((bytes) => Buffer.from(bytes)) };
       const name = fingerprint(1, one, false);
@@ -24,9 +24,9 @@ test('equal content has the same fingerprint, whatever holds the bytes', () => {
   );
 });
 
-test('different content has a different fingerprint', () => {
+test('different content has a different fingerprint', async () => {
   const names = new Map<number, string>();
-  fc.assert(
+  await fc.assert(
     fc.property(body, (one) => {
       const text = JSON.stringify(one, (_key, value) => (typeof value === 'bigint' ? `${value}n` : value));
       const name = fingerprint(1, one, false);
@@ -37,7 +37,7 @@ test('different content has a different fingerprint', () => {
   );
 });
 
-test('a change anywhere changes every fingerprint that is not marked as a sample', () => {
+test('a change anywhere changes every fingerprint that is not marked as a sample', async () => {
   const holders = [
     (b) => b,
     (b) => Buffer.from(b).toString('hex'),
@@ -45,7 +45,7 @@ test('a change anywhere changes every fingerprint that is not marked as a sample
     (b) => new Map(b.entries()),
   ] satisfies ((b: Uint8Array) => unknown)[];
   const bytes = fc.uint8Array({ minLength: 1, maxLength: 80, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.nat(), fc.constantFrom(...holders), (one, position, hold) => {
       const other = one.map((byte, at) => (at === position % one.length ? byte ^ 1 : byte));
       const [sampled, whole] = [false, true].map((isWhole) => fingerprint(1, { value: hold(one) }, isWhole));

@@ -23,7 +23,7 @@ export interface WaitingHandler {
 
 /** How the detector learns whether a promise can still settle. */
 export interface HangProbes {
-  /** True while the thread waits for a peer or a file, whose slowness is not the actor's fault. */
+  /** True while the thread waits for a peer, a file or a debugger, whose slowness is not the actor's fault. */
   isExcused(): boolean;
   collectGarbage(): Promise<void>;
   /** True if the thread has nothing to wait for but messages. The detector has no timer during this call. */

@@ -1,5 +1,4 @@
 // @own-process: it reads the pending operations of its process
-// @every-node: Node.js does not document the names of those operations
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { closeSync, open, writeFileSync } from 'node:fs';

@@ -1,5 +1,7 @@
 /** What the hang detector can find out about the thread on which it runs. */
 import { parentPort } from 'node:worker_threads';
+import { systemClock } from '../../clock.ts';
+import { timers } from '../../timers.ts';
 import { collectWithoutFlag } from '../vitals/collector.ts';
 import type { FlightRecorder } from '../vitals/flight-recorder.ts';
 import { isAnyThreadWaitingForDisk } from '../vitals/task-stat.ts';
@@ -8,8 +10,11 @@ import type { HangProbes } from './hang-detector.ts';
 /** An event loop that has nothing to do ends within this time, unless it waits for a core. A later probe finds it then. */
 const IDLE_WAIT_MS = 200;
 
+/** The steps of a debugger after a breakpoint may be too short for the supervisor to notice. */
+const STEPPING_MS = 60_000;
+
 interface ProbedThread {
-  readonly box?: Pick<FlightRecorder, 'setProbing'> | undefined;
+  readonly box?: Pick<FlightRecorder, 'setProbing' | 'pausedMs'> | undefined;
   isWaitingForPeer?(): boolean;
   /** Without it, the thread never counts as idle. */
   readonly isIdle?: (() => Promise<boolean>) | undefined;
@@ -17,7 +22,7 @@ interface ProbedThread {
 
 export function hangProbes({ box, isWaitingForPeer, isIdle = async () => false }: ProbedThread = {}): HangProbes {
   return {
-    isExcused: () => isWaitingForPeer?.() === true || isWaitingForFile(),
+    isExcused: () => isWaitingForPeer?.() === true || isStepping(box?.pausedMs) || isWaitingForFile(),
     async collectGarbage() {
       // A large heap or a busy machine must not turn a slow job into a stall.
       box?.setProbing(true);
@@ -26,6 +31,10 @@ export function hangProbes({ box, isWaitingForPeer, isIdle = async () => false }
     },
     isIdle,
   };
+}
+
+function isStepping(pausedMs = -Infinity): boolean {
+  return systemClock.monotonicMs() - pausedMs < STEPPING_MS;
 }
 
 /**
@@ -43,6 +52,7 @@ function isWaitingForFile(): boolean {
  * operation is pending. The ports of its links must not be referenced.
  */
 export function isWorkerIdle(): Promise<boolean> {
+  const { setTimeout, clearTimeout } = timers;
   return new Promise((resolve) => {
     const end = (isIdle: boolean): void => {
       parentPort!.ref();
@@ -51,7 +61,8 @@ export function isWorkerIdle(): Promise<boolean> {
       resolve(isIdle);
     };
     const onIdle = (): void => end(true);
-    const timer = setTimeout(end, IDLE_WAIT_MS, false).unref();
+    const timer = setTimeout(() => end(false), IDLE_WAIT_MS);
+    timer.unref();
     process.prependListener('beforeExit', onIdle);
     parentPort!.unref();
   });

@@ -1,6 +1,5 @@
 import { Packr } from 'msgpackr/pack';
 import { CodedError } from '../../errors.ts';
-import { OP } from '../../messaging/wire.ts';
 import type { Notice, Quarantined } from '../control.ts';
 import type { BoxedMessage } from '../vitals/flight-recorder.ts';
 import { fingerprint, isSample } from './fingerprint.ts';
@@ -11,6 +10,8 @@ const MAX_BODY_BYTES = 8 << 20;
 const MAX_TEXT_CHARACTERS = 64 << 10;
 /** The number of bytes of each field in the human-readable form. */
 const SHOWN_BYTES = 1_024;
+/** A heavier message is always sampled at first, because to read 64 kB takes a quarter of its call's time. */
+const MAX_WHOLE_WEIGHT = 4_096;
 
 /**
  * Refuses requests that crashed earlier incarnations of this actor. It also sends their content to the supervisor,
@@ -24,7 +25,7 @@ export class Quarantine {
   readonly #reported = new Set<number>();
   readonly #readsWhole: boolean;
 
-  /** @param readsWhole true if no message is sampled */
+  /** @param readsWhole true if only heavy messages are sampled */
   constructor(held: readonly Quarantined[], readsWhole: boolean, notify: (notice: Notice) => void) {
     this.#readsWhole = readsWhole;
     for (const { fingerprint, untilMs } of held) this.#until.set(fingerprint, untilMs);
@@ -34,15 +35,16 @@ export class Quarantine {
   /**
    * The fingerprint that identifies a message across incarnations. One that resembles a message which crashed the actor
    * is read in full. It is 0 for messages without a body, which cannot be told apart and are never quarantined.
+   * @param weight that of its envelope, which is the same for equal bodies
    */
-  identify(route: number, body: object | string): number {
+  identify(route: number, body: object | string, weight = 0): number {
     if (isEmpty(body)) return 0;
-    const hash = fingerprint(route, body, this.#readsWhole);
+    const hash = fingerprint(route, body, this.#readsWhole && weight <= MAX_WHOLE_WEIGHT);
     return this.#until.has(hash) && isSample(hash) ? fingerprint(route, body, true) : hash;
   }
 
   /** Returns the error to refuse the request with, or null if it may be handled. */
-  refusal({ fingerprint, from, op }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
+  refusal({ fingerprint }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
     if (this.#until.size === 0) return null;
     const untilMs = this.#until.get(fingerprint);
     if (untilMs === undefined || nowMs >= untilMs) return null;
@@ -50,8 +52,7 @@ export class Quarantine {
       this.#reported.add(fingerprint);
       this.#notify({ notice: 'deadLetter', fingerprint, body: packed(body), text: readable(body) });
     }
-    if (op !== OP.ask) this.#notify({ notice: 'refused', from });
-    return new CodedError('DEAD_LETTER', 'This request crashed the actor twice and is temporarily refused.', {
+    return new CodedError('DEAD_LETTER', 'This request crashed the actor at least twice and is temporarily refused.', {
       wait_ms: Math.ceil(untilMs - nowMs),
     });
   }

@@ -1,4 +1,3 @@
-// @every-node: they differ in how they collect garbage
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -6,8 +5,9 @@ import { test } from 'node:test';
 /** Runs statements in a process with a heap of its own, and returns what they print. */
 function run(statements: string): unknown {
   const program = `import { getHeapStatistics } from 'node:v8';
-import { Collector, collectDuringStart, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
-import { createRecorderMemory, FlightRecorder, readThreadStats } from ${JSON.stringify(import.meta.resolve('./flight-recorder.js'))};
+import { Collector, collectDuringStart, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.ts'))};
+import { createRecorderMemory, FlightRecorder, readThreadStats } from ${JSON.stringify(import.meta.resolve('./flight-recorder.ts'))};
+import { timers } from ${JSON.stringify(import.meta.resolve('../../timers.ts'))};
 const hold = (mb) => { globalThis.held = Array.from({ length: mb }, () => new Array(2 ** 17).fill(0)); };
 ${statements}`;
   return JSON.parse(String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program])));
@@ -34,7 +34,7 @@ test('the garbage of a large start is collected', () => {
   const isSmall = run(`hold(100);
 gc();
 hold(0);
-globalThis.setTimeout = (task) => (task(), { unref() {} });
+timers.setTimeout = (task) => (task(), { unref() {} });
 compactAfterStart();
 console.log(getHeapStatistics().used_heap_size < 32e6);`);
   assert.equal(isSmall, true);
@@ -44,12 +44,12 @@ test('a process under load is compacted only once it is quiet', () => {
   const areSmall = run(`hold(40);
 gc();
 hold(0);
-const timers = [];
-globalThis.setTimeout = (task) => (timers.push(task), { unref() {} });
+const tasks = [];
+timers.setTimeout = (task) => (tasks.push(task), { unref() {} });
 compactAfterStart();
 console.log(JSON.stringify([5e6, 5e6, 5e6, 1e6].map((user) => {
   process.cpuUsage = () => ({ user, system: 0 });
-  timers.shift()();
+  tasks.shift()();
   return getHeapStatistics().used_heap_size < 32e6;
 })));`);
   assert.deepEqual(areSmall, [false, false, false, true]);

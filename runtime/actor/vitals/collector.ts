@@ -2,6 +2,7 @@ import type { Session } from 'node:inspector/promises';
 import { getHeapStatistics } from 'node:v8';
 import { measureMemory, runInNewContext } from 'node:vm';
 import { afterIo } from '../../clock.ts';
+import { timers } from '../../timers.ts';
 import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 
@@ -31,7 +32,7 @@ const START_GROWTH_BYTES = 2 ** 20;
 export class Collector {
   readonly #box: FlightRecorder;
   readonly #maxExternalBytes: number;
-  /** Symbols begin in the old generation. In Node.js 26, a minor collection would finalize an object too. */
+  /** Symbols begin in the old generation. A minor collection would finalize an object too. */
   readonly #witnesses = new FinalizationRegistry(() => this.#collected());
   #checkedMs: number;
   #refreshedMs: number;
@@ -126,20 +127,22 @@ export function compactAfterStart(): void {
     if (!isBelow(MAX_STARTED_BYTES)) return;
     const gc = findExposedGc();
     if (gc === undefined) return isBelow(QUICK_BYTES) ? collectWithoutFlag() : undefined;
-    // With options, Node.js 20 collects only the young generation.
-    if (!isBelow(QUICK_BYTES) || process.version.startsWith('v20.')) gc();
+    // An ordinary collection may leave a heap that is small enough to compact.
+    if (!isBelow(QUICK_BYTES)) gc();
     if (isBelow(QUICK_BYTES)) gc({ type: 'major', flavor: 'last-resort' });
   };
-  setTimeout(() => whenQuiet(compact), SETTLED_MS / 2).unref();
+  timers.setTimeout(() => whenQuiet(compact), SETTLED_MS / 2).unref();
 }
 
 function whenQuiet(task: () => Promise<void>): void {
   const [before, windowMs] = [process.cpuUsage(), SETTLED_MS / 2];
-  setTimeout(() => {
-    const { user, system } = process.cpuUsage(before);
-    if ((user + system) / 1_000 < QUIET_CORES * windowMs) void task();
-    else whenQuiet(task);
-  }, windowMs).unref();
+  timers
+    .setTimeout(() => {
+      const { user, system } = process.cpuUsage(before);
+      if ((user + system) / 1_000 < QUIET_CORES * windowMs) void task();
+      else whenQuiet(task);
+    }, windowMs)
+    .unref();
 }
 
 type Gc = (options?: object) => void;

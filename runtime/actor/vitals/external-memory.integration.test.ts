@@ -1,11 +1,10 @@
-// @every-node: it relies on when V8 unpins the targets of WeakRefs
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 
 /** Creates and drops 100 memories in one task, and collects garbage in that task. */
 function dropMemories(pages: number): { countedPages: number; hasRunMicrotask: boolean } {
-  const program = `import { countWasmMemories, externalBytes } from ${JSON.stringify(import.meta.resolve('./external-memory.js'))};
+  const program = `import { countWasmMemories, externalBytes } from ${JSON.stringify(import.meta.resolve('./external-memory.ts'))};
 countWasmMemories();
 let hasRunMicrotask = false;
 queueMicrotask(() => (hasRunMicrotask = true));

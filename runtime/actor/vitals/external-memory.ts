@@ -1,14 +1,12 @@
 /**
- * The memory of this thread outside its heap. V8's figure leaves out shared WebAssembly memories, and from Node.js 26 on
- * all of them. No API lists memories, so they are noted when a program creates one or reads an instance's exports.
+ * The memory of this thread outside its heap. V8's figure leaves out WebAssembly memories. No API lists them, so they
+ * are noted when a program creates one or reads an instance's exports.
  */
 import { getHeapStatistics } from 'node:v8';
 import { type Context, createContext, Script } from 'node:vm';
 
 /** The key of a global function that returns the size of the heap and the external memory, for the inspector. */
 export const MEMORY_PROBE = 'potoroo.memoryBytes';
-
-const REPORTS_UNSHARED = Number.parseInt(process.versions.node, 10) < 26;
 
 /**
  * A new WeakRef pins its target until the task ends, so a loop that creates and drops instances would keep them all.
@@ -42,6 +40,11 @@ function measure(references: Iterable<Reference>): number {
 
 /** Call it once, on a thread of the runtime's own, before any WebAssembly is instantiated. */
 export function countWasmMemories(): void {
+  Object.defineProperty(globalThis, Symbol.for(MEMORY_PROBE), {
+    value: () => getHeapStatistics().used_heap_size + externalBytes(),
+  });
+  // `--jitless` removes WebAssembly, and `--frozen-intrinsics` freezes it.
+  if (typeof WebAssembly === 'undefined' || Object.isFrozen(WebAssembly)) return;
   const { Instance, Memory } = WebAssembly;
   const { get } = Object.getOwnPropertyDescriptor(Instance.prototype, 'exports')!;
   Object.defineProperty(Instance.prototype, 'exports', {
@@ -55,13 +58,10 @@ export function countWasmMemories(): void {
   });
   WebAssembly.Memory = new Proxy(Memory, { construct: (...call) => note(Reflect.construct(...call)) });
   Memory.prototype.constructor = WebAssembly.Memory;
-  Object.defineProperty(globalThis, Symbol.for(MEMORY_PROBE), {
-    value: () => getHeapStatistics().used_heap_size + externalBytes(),
-  });
 }
 
 function note(memory: WebAssembly.Memory): WebAssembly.Memory {
-  if (noted.has(memory) || (REPORTS_UNSHARED && memory.buffer instanceof ArrayBuffer)) return memory;
+  if (noted.has(memory)) return memory;
   noted.add(memory);
   if (recent.length >= MAX_PINNED || measure(recent) >= MAX_PINNED_BYTES) unpin();
   const reference = new WeakRef(memory);

@@ -28,8 +28,9 @@ const HEAD = {
   taskId: 13,
   flushing: 14,
   probing: 15,
+  pausedMs: 16,
 };
-const HEAD_FIELDS = 16;
+const HEAD_FIELDS = 17;
 
 /** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
@@ -44,6 +45,11 @@ const NOBODY = -1;
 /** Allocates the shared memory for one incarnation of a thread. */
 export function createRecorderMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(8 * (HEAD_FIELDS + SLOTS * SLOT_FIELDS));
+}
+
+/** The supervisor calls this when it finds that a debugger has paused the thread. */
+export function recordPause(memory: SharedArrayBuffer, nowMs: number): void {
+  new Float64Array(memory)[HEAD.pausedMs] = nowMs;
 }
 
 /** A message about to be handled. */
@@ -98,6 +104,11 @@ export class FlightRecorder {
 
   get reservedBytes(): number {
     return this.#box[HEAD.reserved]!;
+  }
+
+  /** When this thread was last found paused by a debugger, if ever. */
+  get pausedMs(): number | undefined {
+    return this.#box[HEAD.pausedMs] || undefined;
   }
 
   /** Records the size of the heap after a full garbage collection. */

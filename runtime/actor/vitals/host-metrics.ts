@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../../messaging/protocol.ts';
-import { metricFactory, plainMetricFactory } from '../../metrics/metric-factory.ts';
+import { metricFactory } from '../../metrics/metric-factory.ts';
 import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
@@ -13,7 +13,7 @@ const HOP_BUCKETS_S = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0
 
 /** Registers the runtime's metrics of one actor. */
 export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): HostMetrics {
-  const { collected, counter, histogram } = plainMetricFactory(registry, 'potoroo_actor');
+  const { collected, counter, histogram } = metricFactory(registry, 'potoroo_actor');
   const hop = histogram(
     'hop_seconds',
     'Time from when another actor sends a message until its handler starts, by sender',

@@ -1,4 +1,5 @@
 import { systemClock } from '../../clock.ts';
+import { timers } from '../../timers.ts';
 
 /** A timer that is this late shows a thread that is worth watching more closely. */
 const SUSPICIOUS_MS = 100;
@@ -37,9 +38,11 @@ export class LoopDelay {
     const dueMs = systemClock.monotonicMs() + SAMPLE_MS;
     this.#isSampling = dueMs < this.#sampleUntilMs;
     if (!this.#isSampling) return;
-    setTimeout(() => {
-      this.record(systemClock.monotonicMs() - dueMs);
-      this.#sample();
-    }, SAMPLE_MS).unref();
+    timers
+      .setTimeout(() => {
+        this.record(systemClock.monotonicMs() - dueMs);
+        this.#sample();
+      }, SAMPLE_MS)
+      .unref();
   }
 }

@@ -34,9 +34,8 @@ export function isAnyThreadWaitingForDisk(): boolean {
   return attempt(() => readdirSync('/proc/self/task').some((id) => readTaskStat(Number(id))?.state === 'D')) ?? false;
 }
 
-/** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
+/** The CPU time of the calling thread in seconds, rounded to milliseconds. */
 export function threadCpuSeconds(): number {
-  // Node.js has this from 22.19 on. It is much cheaper than reading a file.
-  const usage = (process as { threadCpuUsage?(): NodeJS.CpuUsage }).threadCpuUsage?.();
-  return (usage ? Math.round((usage.user + usage.system) / 1_000) : (readTaskStat()?.cpuMs ?? 0)) / 1_000;
+  const { user, system } = process.threadCpuUsage();
+  return Math.round((user + system) / 1_000) / 1_000;
 }

@@ -1,6 +1,7 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { fstatSync, readSync } from 'node:fs';
 import { CodedError } from '../../errors.ts';
 import { checkNesting, decodeText, type Source } from '../../formats/text.ts';
+import { openForReading } from './open-for-reading.ts';
 
 const CHUNK_BYTES = 65_536;
 
@@ -11,12 +12,8 @@ export interface UserFile extends Source {
 
 /** Reads the file as text. @throws CodedError with the file's error code. System errors about the path pass through. */
 export function readText(file: UserFile): string {
-  const fd = openSync(file.name, 'r');
-  try {
-    return decodeText(readBytes(fd, file), file);
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(file.name);
+  return decodeText(readBytes(opened.fd, file), file);
 }
 
 /** Reads a JSON file and applies `parse`. Errors that have the file's error code are extended with the file name. */

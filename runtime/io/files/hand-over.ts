@@ -1,13 +1,14 @@
-import { closeSync, constants, fchownSync, fstatSync, lstatSync, openSync, type Stats } from 'node:fs';
+import { constants, fchownSync, fstatSync, lstatSync, type Stats } from 'node:fs';
 import { hasCode } from '../../errors.ts';
 import { listDirectory } from '../../util/list-directory.ts';
+import { openForReading } from './open-for-reading.ts';
 
 const ROOT = 0;
 /** Deeper than any file that a process creates in a home. */
 const MAX_DEPTH = 6;
 /** An entry that has vanished, or has been replaced by a link, a socket or a file. */
 const REPLACED = ['ENOENT', 'ELOOP', 'ENXIO', 'ENOTDIR'];
-const NO_LINK = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK | constants.O_NOCTTY;
+const NO_LINK = constants.O_NOFOLLOW | constants.O_NONBLOCK | constants.O_NOCTTY;
 
 /**
  * Gives the files that root has created below a directory since `sinceMs` to the directory's owner. Older files of root
@@ -16,21 +17,17 @@ const NO_LINK = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
  * @throws file system errors
  */
 export function handOver(directory: string, sinceMs: number): void {
-  const top = openSync(directory, constants.O_DIRECTORY);
-  try {
-    const { uid, gid } = fstatSync(top);
-    const visit = (handle: number, depth: number): void => {
-      const found = fstatSync(handle);
-      if (isCreatedByRoot(found, sinceMs)) fchownSync(handle, uid, gid);
-      if (!found.isDirectory() || depth === MAX_DEPTH) return;
-      for (const name of listDirectory(`/proc/self/fd/${handle}`)) {
-        withEntry(`/proc/self/fd/${handle}/${name}`, sinceMs, (inner) => visit(inner, depth + 1));
-      }
-    };
-    if (uid !== ROOT) visit(top, 0);
-  } finally {
-    closeSync(top);
-  }
+  using top = openForReading(directory, constants.O_DIRECTORY);
+  const { uid, gid } = fstatSync(top.fd);
+  const visit = (handle: number, depth: number): void => {
+    const found = fstatSync(handle);
+    if (isCreatedByRoot(found, sinceMs)) fchownSync(handle, uid, gid);
+    if (!found.isDirectory() || depth === MAX_DEPTH) return;
+    for (const name of listDirectory(`/proc/self/fd/${handle}`)) {
+      withEntry(`/proc/self/fd/${handle}/${name}`, sinceMs, (inner) => visit(inner, depth + 1));
+    }
+  };
+  if (uid !== ROOT) visit(top.fd, 0);
 }
 
 /** Not every file system records when a file was created. */
@@ -41,15 +38,12 @@ function isCreatedByRoot(found: Stats, sinceMs: number): boolean {
 
 /** Opens an entry if it is a directory, or a file to hand over. */
 function withEntry(path: string, sinceMs: number, work: (handle: number) => void): void {
-  let handle: number | undefined;
   try {
     const found = lstatSync(path);
     if (!found.isDirectory() && !isCreatedByRoot(found, sinceMs)) return;
-    handle = openSync(path, NO_LINK);
-    work(handle);
+    using entry = openForReading(path, NO_LINK);
+    work(entry.fd);
   } catch (error) {
     if (!REPLACED.some((code) => hasCode(error, code))) throw error;
-  } finally {
-    if (handle !== undefined) closeSync(handle);
   }
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempDisposableSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 
@@ -25,11 +25,7 @@ export function temporarySocketDirectory(id: string): string {
 export function withShortSocketPath<T>(path: string, open: (path: string) => T): T {
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES) return open(path);
   const isTemporaryShort = canHoldSockets(join(tmpdir(), basename(path)));
-  const directory = mkdtempSync(join(isTemporaryShort ? tmpdir() : '/tmp', 'potoroo-'));
-  try {
-    symlinkSync(resolve(dirname(path)), join(directory, 'd'));
-    return open(join(directory, 'd', basename(path)));
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  using directory = mkdtempDisposableSync(join(isTemporaryShort ? tmpdir() : '/tmp', 'potoroo-'));
+  symlinkSync(resolve(dirname(path)), join(directory.path, 'd'));
+  return open(join(directory.path, 'd', basename(path)));
 }

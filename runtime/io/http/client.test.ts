@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { until } from '#test/support/command.ts';
 import { listenOnFreePort } from '../../testing/free-port.ts';
 import { HttpClient } from './client.ts';
 import type { AddressGuard } from './connector.ts';
@@ -62,4 +63,15 @@ test('the guard sees the resolved address before every connection', async (t) =>
     await assert.rejects(call(), { code: 'HTTP_ADDRESS_BLOCKED' });
   }
   assert.equal(sockets.length, 4, 'blocked calls opened no connection');
+});
+
+test('a TLS handshake that hangs does not hold back the connections of other calls', async (t) => {
+  const { port, sockets } = await serve(t, '');
+  const client = new HttpClient(`https://127.0.0.1:${port}`, { connections: 2, maxBytes: 10_000 });
+  t.after(() => client.close());
+  const failures: unknown[] = [];
+  const call = { method: 'GET', path: '/', headers: [], body: null, timeoutMs: 60_000 };
+  for (let n = 0; n < 2; n++) client.call(call).catch((error) => failures.push(error));
+  await until('two connections', () => sockets.length === 2);
+  assert.deepEqual(failures, []);
 });

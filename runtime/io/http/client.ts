@@ -80,7 +80,8 @@ export class HttpClient {
     // undici's timeouts are off, because `call` times the whole exchange.
     const timeouts = { headersTimeout: 0, bodyTimeout: 0, ...(idleMs && { keepAliveTimeout: idleMs }) };
     const connect = createConnector(parsed, { guard, ca });
-    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, connect })
+    // A pool that expects HTTP/2 holds back all calls until its first TLS handshake has ended.
+    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, allowH2: false, ...timeouts, connect })
       .on('connect', () => this.#openConnections++)
       .on('connectionError', () => this.#noteEnd(true))
       .on('disconnect', (_origin, _targets, { code }) => {
@@ -237,11 +238,6 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_controller: unknown, error: Error): void {
-    // These end with their head. undici reports a `content-length` on them as a mismatch, although a 304 may have one.
-    if (this.#status === 204 || this.#status === 304) {
-      this.onResponseEnd();
-      return;
-    }
     const { code, message } = toErrorRecord(error);
     const known = this.#controller === undefined ? 'HTTP_UNREACHABLE' : 'HTTP_BROKEN';
     if (code === 'HTTP_ADDRESS_BLOCKED') this.#fail(new CodedError(code, message));

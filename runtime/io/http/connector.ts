@@ -26,7 +26,13 @@ export interface ConnectOptions {
  */
 export function createConnector(url: URL, { guard, ca }: ConnectOptions): buildConnector.connector {
   const allowed = guard && (() => allowedAddresses(url, guard));
-  const connect = buildConnector({ timeout: CONNECT_TIMEOUT_MS, ca, ...(allowed && { lookup: lookupOf(allowed) }) });
+  // Callers write HTTP/1.1 to the socket, such as a WebSocket's handshake, and their limits count connections.
+  const connect = buildConnector({
+    timeout: CONNECT_TIMEOUT_MS,
+    allowH2: false,
+    ca,
+    ...(allowed && { lookup: lookupOf(allowed) }),
+  });
   const open = async (options: buildConnector.Options): Promise<Socket> => {
     const proxy = proxyFor(url);
     if (proxy) return openTunnel(proxy, url, { ca, address: (await allowed?.())?.[0]?.address });

@@ -87,7 +87,7 @@ test('a pipelined response that never had its turn is released with its connecti
   const requests = on(server, 'request');
   const { client, released } = await open(get('/hang') + get('/large'));
   await requests.next();
-  const [, waiting] = (await requests.next()).value;
+  const [, waiting] = (await requests.next()).value!;
   const onClose = t.mock.fn();
   waiting.on('close', onClose);
   client.destroy();

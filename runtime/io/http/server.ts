@@ -44,6 +44,8 @@ export interface Handler {
   answer(request: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply>;
   /** Builds the error response when the server rejects a request or `answer` throws. */
   refuse(error: unknown, request: IncomingMessage): ServerReply;
+  /** Selects the requests that go to the listener of `onUpgrade` instead. By default, every WebSocket handshake does. */
+  readonly isUpgrade?: (request: IncomingMessage) => boolean;
 }
 
 /** A connection that exceeds one of these is closed. */
@@ -135,15 +137,12 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
       keepAliveTimeout: timeouts.keepAliveMs,
       connectionsCheckingInterval: timeouts.headersMs / 10,
       noDelay: true,
-      // Spread, because the types of Node 20 lack the option.
-      ...{ shouldUpgradeCallback: isWebSocketHandshake },
+      shouldUpgradeCallback: handler.isUpgrade ?? isWebSocketHandshake,
     },
     listener(false),
   );
   server.on('checkContinue', listener(true));
   server.on('connection', (socket) => {
-    // upgrades.ts announces a socket again after it has declined an upgrade.
-    if (pipelines.has(socket)) return;
     const controller = new AbortController();
     setMaxListeners(0, controller.signal);
     pipelines.set(socket, { size: 0, signal: controller.signal });

@@ -1,6 +1,5 @@
 import type { ServerResponse } from 'node:http';
 import { finished, type Readable } from 'node:stream';
-import { closeWithConnection } from './pipelining.ts';
 
 /** Tells nginx, if it is in front of this server, to forward each chunk at once. */
 const NO_BUFFERING = ['x-accel-buffering', 'no'];
@@ -30,7 +29,6 @@ export function sendStream(
     wasBehind = false;
   });
   if (socket.destroyed) abandon();
-  closeWithConnection(response);
   response.once('close', abandon).on('error', () => response.destroy());
   stream.pipe(response.writeHead(status, [...headers, ...NO_BUFFERING]));
   finished(stream, (error) => {

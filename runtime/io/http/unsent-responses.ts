@@ -1,5 +1,4 @@
 import type { ServerResponse } from 'node:http';
-import { closeWithConnection } from './pipelining.ts';
 
 /** A client gets one extra millisecond for this many bytes, which is 100 kB/s. */
 const MIN_BYTES_PER_MS = 100;
@@ -36,7 +35,6 @@ export class UnsentResponses {
     const timer = setTimeout(disconnect, this.#timeoutMs + bytes / MIN_BYTES_PER_MS).unref();
     this.#disconnects.add(disconnect);
     this.#bytes += bytes;
-    closeWithConnection(response);
     response.once('close', release);
   }
 }

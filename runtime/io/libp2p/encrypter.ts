@@ -1,4 +1,3 @@
-import '../../util/promise-with-resolvers.ts';
 import { noise } from '@libp2p/noise';
 import { privateMembers } from './private-members.ts';
 

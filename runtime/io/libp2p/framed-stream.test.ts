@@ -1,4 +1,3 @@
-import '../../util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface';

@@ -1,4 +1,3 @@
-import '../../util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import { afterAwake, type Clock } from '../../clock.ts';
 import { hasCode } from '../../errors.ts';

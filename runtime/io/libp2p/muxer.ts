@@ -1,4 +1,3 @@
-import '../../util/promise-with-resolvers.ts';
 import type { Connection, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 import { type MemberTypes, privateMembers } from './private-members.ts';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from '../../formats/frame.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { RateLimiter } from '../../util/rate-limiter.ts';
 
 describe('frames', () => {
   const frame = fc.record({ kind: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 500 }) });
 
-  it('are reassembled however the stream is split', () => {
+  it('are reassembled however the stream is split', async () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame, { minLength: 1, maxLength: 8 }), cuts, (frames, lengths) => {
         const stream = Buffer.concat(frames.map(({ kind, payload }) => encodeFrame(kind, payload)));
         const reader = new FrameReader(500);
@@ -48,11 +48,11 @@ describe('frames', () => {
 });
 
 describe('rate limits', () => {
-  it('allow no key more than its burst plus its rate over time', () => {
+  it('allow no key more than its burst plus its rate over time', async () => {
     const takes = fc.array(fc.record({ waitMs: fc.nat(500), amount: fc.integer({ min: 1, max: 5 }) }), {
       maxLength: 100,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(takes, (list) => {
         const limiter = new RateLimiter({ perSecond: 10, burst: 20 }, 4);
         let now = 0;

@@ -1,4 +1,3 @@
-import '../../util/promise-with-resolvers.ts';
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { constants } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
@@ -37,15 +36,11 @@ export async function loadNodeKey(file: string, random: Random, key: string): Pr
 }
 
 async function readSeed(file: string): Promise<string> {
-  const handle = await open(file, 'r');
-  try {
-    const exposed = protectSecret(handle.fd, file);
-    if (exposed !== null) throw new CodedError('NODE_KEY_EXPOSED', exposed.message, { file });
-    const source = { name: file, code: INVALID, maxBytes: MAX_BYTES };
-    return decodeText(readBytes(handle.fd, source), source);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  const exposed = protectSecret(handle.fd, file);
+  if (exposed !== null) throw new CodedError('NODE_KEY_EXPOSED', exposed.message, { file });
+  const source = { name: file, code: INVALID, maxBytes: MAX_BYTES };
+  return decodeText(readBytes(handle.fd, source), source);
 }
 
 function keyOf(file: string, key: string, text: string): PrivateKey {

@@ -44,7 +44,7 @@ export function describeMachine(replaced = ''): Machine {
 }
 
 function measureMachine(): Machine {
-  // Node.js 20 ignores CPU limits, and no version reads the memory limit of a parent cgroup.
+  // Node.js does not read the memory limit of a parent cgroup.
   const limits = cgroupLimits(readOrEmpty);
   const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity, limits.memoryBytes);
   const [, addressSpace] = /^Max address space +(\d+)/m.exec(readOrEmpty('/proc/self/limits')) ?? [];

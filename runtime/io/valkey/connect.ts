@@ -7,7 +7,7 @@ import type { ValkeyAddress, ValkeyLocation } from './url.ts';
 /** For a connection and for a command. A healthy server needs milliseconds. */
 const TIMEOUT_MS = 2_000;
 /** How soon a cluster client learns that a replica has replaced a primary. */
-const SLOTS_REFRESH_MS = 1_000;
+export const SLOTS_REFRESH_MS = 1_000;
 /** Script flags, which let miners work while memory is full, arrived in this version. Valkey reports 7.2. */
 const MIN_REDIS_VERSION = 7;
 
@@ -63,11 +63,14 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
     enableReadyCheck: false,
     retryDelayOnFailover: 0,
     retryDelayOnClusterDown: 0,
-    slotsRefreshInterval: SLOTS_REFRESH_MS,
+    // iovalkey's own timer never ends if the client disconnects during a refresh.
+    slotsRefreshInterval: 0,
     // The certificate must be checked against the host name, not against its address.
     dnsLookup: (host, done) => done(null, host),
   });
   await orDisconnect(cluster, () => cluster.connect());
+  const refreshing = setInterval(() => cluster.refreshSlotsCache(), SLOTS_REFRESH_MS).unref();
+  cluster.once('end', () => clearInterval(refreshing));
   return { client: cluster, isCluster: true, canEvict };
 }
 

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import dns from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster } from 'iovalkey';
 import { createCertificate } from '#test/support/certificate.ts';
 import { until } from '#test/support/command.ts';
 import { recordLog } from '#test/support/recorded-log.ts';
 import { findFreePort } from '../../testing/free-port.ts';
 import { refusingPort } from '../../testing/refusing-port.ts';
+import { connect, SLOTS_REFRESH_MS } from './connect.ts';
 import { SharedRateLimiter } from './rate-limiter.ts';
 import { NO_VALKEY, ValkeyServer } from './testing/server.ts';
 import { parseValkeyUrl } from './url.ts';
@@ -54,6 +57,12 @@ test('processes share a rate limit, and report a full or dead server until it re
     assert.ok(Number(await server.command('pttl', key)) > 0);
   }
 
+  // The buckets as they are after the server's clock was set back by a day.
+  for (const key of (await server.command('keys', '*')) as string[])
+    await server.command('hset', key, 'at', Date.now() + 86_400_000);
+  const fast = { perSecond: 1_000, burst: 5, cost: 1 };
+  await until('the refill', async () => (await new SharedRateLimiter(first.valkey).take('api-key', fast)) === 0);
+
   await server.command('config', 'set', 'maxmemory', 1);
   await assert.rejects(first.take(1), { code: 'VALKEY_FULL' });
   await server.kill();
@@ -95,6 +104,25 @@ test('a cluster is found through any listed node that is up, and holds keys on a
   const names = Array.from({ length: 20 }, (_, i) => `key-${i}`);
   for (const name of names) assert.deepEqual([await take(5, name), (await take(1, name)) > 0], [0, true]);
   for (const server of servers) assert.ok(Number(await server.command('dbsize')) > 0);
+});
+
+test('a cluster client that is closed while it refreshes its slots refreshes no more', {
+  skip: NO_VALKEY,
+}, async (t) => {
+  const servers = await ValkeyServer.startCluster();
+  t.after(() => Promise.all(servers.map((server) => server.stop())));
+  const location = parseValkeyUrl(servers[0]!.url)!;
+  const client = (await connect(location, location.addresses[0]!)).client as Cluster;
+  t.after(() => client.disconnect());
+  const refresh = client.refreshSlotsCache.bind(client);
+  const { mock } = t.mock.method(client, 'refreshSlotsCache', (done?: Parameters<typeof refresh>[0]) => {
+    refresh(done);
+    if (client.status === 'ready') client.disconnect();
+  });
+  await until('the end', () => client.status === 'end');
+  const count = mock.callCount();
+  await sleep(1.5 * SLOTS_REFRESH_MS);
+  assert.equal(mock.callCount(), count);
 });
 
 test('a name may have only an IPv6 address, and a user may lack the dangerous commands', {

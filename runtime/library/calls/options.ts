@@ -1,6 +1,6 @@
 /** Checks the options of a call, as no compiler does in a JavaScript program. */
 import { CodedError } from '../../errors.ts';
-import { NO_KEY } from './header.ts';
+import { NO_KEY } from '../../messaging/wire.ts';
 
 /** A timer with a longer delay fires at once. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;

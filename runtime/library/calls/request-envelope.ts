@@ -1,7 +1,6 @@
 /** The receiver's side of a request that its sender can take back. */
 import type { Envelope } from '../../actor/behaviour.ts';
 import type { Clock } from '../../clock.ts';
-import type { Header } from './header.ts';
 import { claimTicket, isCancelled } from './tickets.ts';
 
 /** The interval at which a signal that a handler holds looks for a cancellation. */
@@ -19,7 +18,7 @@ export class RequestEnvelope implements Envelope {
   #signal: AbortSignal | undefined;
   #cancelPoll: (() => void) | undefined;
 
-  constructor(from: string, deadlineMs: number, { trace, ticket }: Header, clock: Clock) {
+  constructor(from: string, { trace, deadlineMs }: Envelope, ticket: number, clock: Clock) {
     this.from = from;
     this.trace = trace;
     this.deadlineMs = deadlineMs;

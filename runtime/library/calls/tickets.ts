@@ -46,6 +46,10 @@ export class Tickets {
     return Atomics.compareExchange(this.#cells, ticket % MAX_TICKETS, serialOf(ticket), 0) === serialOf(ticket);
   }
 
+  hasBegun(ticket: number): boolean {
+    return Atomics.load(this.#cells, ticket % MAX_TICKETS) === -serialOf(ticket);
+  }
+
   /** The call is skipped if it has not begun. Otherwise its handler sees that it was cancelled. */
   cancel(ticket: number): void {
     Atomics.store(this.#cells, ticket % MAX_TICKETS, 0);

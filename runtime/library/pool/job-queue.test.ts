@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_KEY } from '../calls/header.ts';
+import { NO_KEY } from '../../messaging/wire.ts';
 import { hashKey } from '../calls/options.ts';
 import { claimTicket, createTicketMemory, Tickets } from '../calls/tickets.ts';
 import { bucketOf, type Job, JobQueue, MAX_WAIT_MS, type Offer, PATIENCE_MS } from './job-queue.ts';

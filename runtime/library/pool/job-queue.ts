@@ -5,7 +5,7 @@
  * stays the queue's until the instance claims its ticket. One that has waited too long, or whose instance has ended, is
  * revoked and keeps its place in the queue. So a job begins at most once, and does not wait behind a slow one.
  */
-import { NO_KEY } from '../calls/header.ts';
+import { NO_KEY } from '../../messaging/wire.ts';
 import type { Tickets } from '../calls/tickets.ts';
 import { type Listed, OrderedList } from './ordered-list.ts';
 
@@ -24,6 +24,8 @@ export interface Job<J extends Job<J>> extends Listed<J> {
   readonly key: number;
   /** False if it must be offered only to an instance that is free. */
   readonly mayGoAhead: boolean;
+  /** True once its body has left with an offer, which then cannot be revoked. */
+  isPinned?: boolean;
   /** How often it was taken from a slow instance. */
   moves: number;
   /** Its latest offer, unless that was revoked. */
@@ -35,7 +37,7 @@ export interface Offer<J> extends Listed<Offer<J>> {
   job: J | undefined;
   readonly ticket: number;
   readonly sentMs: number;
-  readonly station: Station<J>;
+  readonly worker: WorkerState<J>;
 }
 
 /** One instance, as the queue of one lane sees it. */
@@ -48,7 +50,7 @@ export interface Instance<J> {
   send(job: J, offer: Offer<J>): boolean;
 }
 
-interface Station<J> {
+interface WorkerState<J> {
   readonly instance: Instance<J>;
   /** Its offers that may not have begun, without and with a key. */
   readonly movable: OrderedList<Offer<J>>;
@@ -66,7 +68,7 @@ export class JobQueue<J extends Job<J>> {
   readonly #shared = new OrderedList<J>();
   /** By the position of the instance. */
   #keyed: OrderedList<J>[] = [];
-  #stations: Station<J>[] = [];
+  #workers: WorkerState<J>[] = [];
   #lastOffer = 0;
 
   constructor(tickets: Tickets) {
@@ -77,9 +79,9 @@ export class JobQueue<J extends Job<J>> {
   setInstances(instances: readonly Instance<J>[]): void {
     const waiting = this.takeWaiting();
     this.#keyed = instances.map(() => new OrderedList());
-    this.#stations = instances.map(
+    this.#workers = instances.map(
       (instance) =>
-        this.#stations.find((station) => station.instance === instance) ?? {
+        this.#workers.find((worker) => worker.instance === instance) ?? {
           instance,
           movable: new OrderedList(),
           keyed: new OrderedList(),
@@ -95,7 +97,7 @@ export class JobQueue<J extends Job<J>> {
   /** Removes all jobs that have not begun, and returns them in order. */
   takeWaiting(): J[] {
     // The newest offer goes first, because the instance may meanwhile begin the oldest.
-    for (const { movable, keyed } of this.#stations)
+    for (const { movable, keyed } of this.#workers)
       for (const offer of [...movable.takeAll(), ...keyed.takeAll()].reverse()) this.#revoke(offer);
     return [this.#shared, ...this.#keyed].flatMap((list) => list.takeAll()).sort((a, b) => a.id - b.id);
   }
@@ -114,65 +116,65 @@ export class JobQueue<J extends Job<J>> {
 
   /** Returns the job to which the answer belongs, unless the offer was revoked. */
   answered(offer: Offer<J>, nowMs: number): J | undefined {
-    const { station } = offer;
+    const { worker } = offer;
     const step = nowMs - offer.sentMs < PROMPT_MS ? 1 : -1;
-    station.ahead = Math.max(0, Math.min(MAX_AHEAD, station.ahead + step));
-    station.answeredMs = nowMs;
-    station.isLate = false;
+    worker.ahead = Math.max(0, Math.min(MAX_AHEAD, worker.ahead + step));
+    worker.answeredMs = nowMs;
+    worker.isLate = false;
     return this.#close(offer);
   }
 
-  /** The instance will never answer. Returns the job if it had begun. Otherwise it waits for another turn. */
+  /** The instance will never answer. Returns the job if it had begun, or is pinned. Otherwise it waits for another turn. */
   lost(offer: Offer<J>): J | undefined {
-    offer.station.ahead = 0;
+    offer.worker.ahead = 0;
     this.#revoke(offer);
     return this.#close(offer);
   }
 
   /** Makes all offers that are possible now. Returns when to call it again at the latest, if nothing else happens. */
   dispatch(nowMs: number): number {
-    for (const station of this.#stations) this.#reclaim(station, nowMs);
+    for (const worker of this.#workers) this.#reclaim(worker, nowMs);
     while (this.#offerNext(nowMs));
     let dueMs = Infinity;
-    for (const station of this.#stations) {
-      const oldest = station.movable.first;
-      if (oldest !== undefined && this.#hasAlternative(station)) dueMs = Math.min(dueMs, dueMsOf(oldest));
+    for (const worker of this.#workers) {
+      const oldest = worker.movable.first;
+      if (oldest !== undefined && this.#hasAlternative(worker)) dueMs = Math.min(dueMs, dueMsOf(oldest));
     }
     return dueMs;
   }
 
-  #reclaim(station: Station<J>, nowMs: number): void {
-    const { movable } = station;
+  #reclaim(worker: WorkerState<J>, nowMs: number): void {
+    const { movable } = worker;
     for (let offer = movable.first; offer !== undefined && dueMsOf(offer) <= nowMs; offer = movable.first) {
       const job = offer.job!;
-      station.isLate = true;
-      if (!this.#hasAlternative(station)) return;
+      worker.isLate = true;
+      if (!this.#hasAlternative(worker)) return;
       if (this.#revoke(offer)) job.moves++;
     }
   }
 
-  #hasAlternative(own: Station<J>): boolean {
-    return this.#stations.some((station) => station !== own && hasRoom(station, true));
+  #hasAlternative(own: WorkerState<J>): boolean {
+    return this.#workers.some((worker) => worker !== own && hasRoom(worker, true));
   }
 
   /** The instance with the least work takes the oldest job that it may take. */
   #offerNext(nowMs: number): boolean {
-    let best: Station<J> | undefined;
+    let best: WorkerState<J> | undefined;
     let bestJob: J | undefined;
     const shared = this.#shared.first;
-    for (let at = 0; at < this.#stations.length; at++) {
-      const station = this.#stations[at]!;
+    for (let at = 0; at < this.#workers.length; at++) {
+      const worker = this.#workers[at]!;
       const keyed = this.#keyed[at]!.first;
       const job = keyed !== undefined && (shared === undefined || keyed.id < shared.id) ? keyed : shared;
-      if (job === undefined || (best !== undefined && station.instance.work.load >= best.instance.work.load)) continue;
-      if (!hasRoom(station, job.mayGoAhead)) continue;
-      best = station;
+      if (job === undefined || (best !== undefined && worker.instance.work.load >= best.instance.work.load)) continue;
+      if (!hasRoom(worker, job.mayGoAhead)) continue;
+      best = worker;
       bestJob = job;
     }
     return best !== undefined && !this.#tickets.isExhausted && this.#offer(best, bestJob!, nowMs);
   }
 
-  #offer(station: Station<J>, job: J, nowMs: number): boolean {
+  #offer(worker: WorkerState<J>, job: J, nowMs: number): boolean {
     const offer: Offer<J> = {
       id: ++this.#lastOffer,
       list: undefined,
@@ -181,44 +183,44 @@ export class JobQueue<J extends Job<J>> {
       job,
       ticket: this.#tickets.issue(),
       sentMs: nowMs,
-      station,
+      worker,
     };
     job.list!.remove(job);
     job.offer = offer;
-    (job.key === NO_KEY ? station.movable : station.keyed).insert(offer);
-    station.unanswered++;
-    station.instance.work.load++;
-    if (!station.instance.send(job, offer)) this.lost(offer);
+    (job.key === NO_KEY ? worker.movable : worker.keyed).insert(offer);
+    worker.unanswered++;
+    worker.instance.work.load++;
+    if (!worker.instance.send(job, offer)) this.lost(offer);
     return true;
   }
 
   #revoke(offer: Offer<J>): boolean {
     const { job } = offer;
     offer.list?.remove(offer);
-    if (job === undefined || !this.#tickets.revoke(offer.ticket)) return false;
+    if (job === undefined || job.isPinned || !this.#tickets.revoke(offer.ticket)) return false;
     offer.job = job.offer = undefined;
     this.add(job);
     return true;
   }
 
   #close(offer: Offer<J>): J | undefined {
-    const { job, station } = offer;
+    const { job, worker } = offer;
     offer.job = undefined;
     if (job !== undefined) job.offer = undefined;
     offer.list?.remove(offer);
-    station.unanswered--;
-    station.instance.work.load--;
+    worker.unanswered--;
+    worker.instance.work.load--;
     this.#tickets.release(offer.ticket);
     return job;
   }
 }
 
-function dueMsOf<J extends Job<J>>({ job, sentMs, station }: Offer<J>): number {
+function dueMsOf<J extends Job<J>>({ job, sentMs, worker }: Offer<J>): number {
   const factor = 2 ** job!.moves;
-  return Math.min(Math.max(sentMs, station.answeredMs) + factor * PATIENCE_MS, sentMs + factor * MAX_WAIT_MS);
+  return Math.min(Math.max(sentMs, worker.answeredMs) + factor * PATIENCE_MS, sentMs + factor * MAX_WAIT_MS);
 }
 
-function hasRoom<J>({ instance, unanswered, ahead, isLate }: Station<J>, mayGoAhead: boolean): boolean {
+function hasRoom<J>({ instance, unanswered, ahead, isLate }: WorkerState<J>, mayGoAhead: boolean): boolean {
   const capacity = instance.capacity();
   return capacity > 0 && unanswered < capacity + (mayGoAhead && !isLate ? ahead : 0);
 }

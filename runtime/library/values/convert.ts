@@ -1,16 +1,35 @@
-/** The exceptions to rule 1: an instance that a clone would lose is sent as its `toJSON()`, and a proxy as its data. */
+/** The exceptions to the rule Values: an instance that a clone would lose is sent as its `toJSON()`, and a proxy as its data. */
 import { types } from 'node:util';
 import { attempt } from '../../util/attempt.ts';
-import { hasGetter, hasToJson, isPlain, type Readings } from './json.ts';
-import { checkDepth, isLeaf, isObject, isOrdinary, MAX_LISTED_LENGTH } from './survey.ts';
+import type { Readings } from './json.ts';
+import {
+  causeOf,
+  hasGetter,
+  hasToJson,
+  isBinary,
+  isBuiltIn,
+  isDense,
+  isLeaf,
+  isObject,
+  isOrdinary,
+  isOrdinaryError,
+  isPlain,
+} from './kinds.ts';
+import { checkDepth } from './survey.ts';
 
-/** True if a clone would keep nothing of this instance. Newer versions of Node.js refuse some, such as a `URL`. */
+/** True if a clone would keep nothing of this instance. Node.js refuses to clone some, such as a `URL`. */
 export function hasEmptyClone(instance: object): boolean {
   if (!types.isProxy(instance) && Object.keys(instance).length > 0) return false;
   return attempt(() => isPlain(structuredClone(instance))) ?? true;
 }
 
-/** Copies the containers of a value, with their shared references and cycles. */
+interface ConversionOptions {
+  readonly readings?: Readings;
+  /** Returns what takes the place of an instance that is not copied, and may be a handle. */
+  readonly replace?: (instance: object) => object;
+}
+
+/** Copies the containers of a value, with their shared references and cycles. It copies no bytes. */
 export class Conversion {
   readonly result: unknown;
   /** False if no `toJSON()` was needed. */
@@ -18,23 +37,25 @@ export class Conversion {
   readonly #copies = new Map<object, unknown>();
   readonly #needsJson: (instance: object) => boolean;
   readonly #readings: Readings;
+  readonly #replace: ConversionOptions['replace'];
 
   /** @param needsJson is asked about each instance that has `toJSON` */
-  constructor(value: unknown, needsJson: (instance: object) => boolean, readings: Readings = new Map()) {
-    this.#readings = readings;
+  constructor(value: unknown, needsJson: (instance: object) => boolean, options: ConversionOptions = {}) {
+    this.#readings = options.readings ?? new Map();
+    this.#replace = options.replace;
     this.#needsJson = needsJson;
     this.result = this.#convert(value, 0);
   }
 
   #convert(value: unknown, depth: number): unknown {
-    if (!isObject(value) || isLeaf(value) || ArrayBuffer.isView(value)) return value;
+    if (!isObject(value) || isLeaf(value) || isBinary(value)) return value;
     if (this.#copies.has(value)) return this.#copies.get(value);
     checkDepth(depth);
     if (types.isMap(value)) return this.#copyMap(value, depth + 1);
     if (types.isSet(value)) return this.#copySet(value, depth + 1);
-    if (types.isNativeError(value)) return this.#copyError(value, depth + 1);
+    if (isOrdinaryError(value)) return this.#copyError(value, depth + 1);
     const json = hasToJson(value) && this.#needsJson(value) ? value.toJSON() : value;
-    if (json === value) return needsCopy(value) ? this.#copyFields(value, depth + 1) : this.#remember(value, value);
+    if (json === value) return needsCopy(value) ? this.#copyFields(value, depth + 1) : this.#keep(value);
     this.hasConverted = true;
     return this.#remember(value, this.#convert(json, depth + 1));
   }
@@ -52,13 +73,17 @@ export class Conversion {
     return copy;
   }
 
-  /** The cause is the only object that the clone of an error has. */
   #copyError(error: Error, depth: number): Error {
-    const { name, message, stack } = error;
-    const cause: unknown = Object.getOwnPropertyDescriptor(error, 'cause')?.value;
+    const cause = causeOf(error);
     if (!isObject(cause)) return error;
-    const copy = this.#remember(error, new Error(message));
-    return Object.assign(copy, { name, stack, cause: this.#convert(cause, depth) });
+    const copy = this.#remember(error, new Error(Object.getOwnPropertyDescriptor(error, 'message')?.value));
+    return Object.assign(copy, { name: error.name, stack: error.stack, cause: this.#convert(cause, depth) });
+  }
+
+  #keep(value: object): object {
+    const isRecord = isOrdinary(Object.getPrototypeOf(value)) && !hasToJson(value);
+    const isKnown = !types.isProxy(value) && (Array.isArray(value) || isRecord);
+    return this.#remember(value, isKnown ? value : (this.#replace?.(value) ?? value));
   }
 
   #copyFields(value: object, depth: number): object {
@@ -79,12 +104,13 @@ export class Conversion {
   }
 }
 
-/** An object without inner objects stays as it is, so that a handle is still recognized. */
+/** A built-in object, or one without inner objects, stays as it is, so that a handle is still recognized. */
 function needsCopy(value: object): boolean {
-  if (types.isProxy(value)) return Array.isArray(value) || isOrdinary(Object.getPrototypeOf(value));
+  const prototype = Object.getPrototypeOf(value);
+  if (types.isProxy(value)) return Array.isArray(value) || isOrdinary(prototype);
+  if (types.isArgumentsObject(value) || isBuiltIn(prototype)) return false;
   const mayBeObject = (key: string | number): boolean => hasGetter(value, key) || isObject(value[key as never]);
-  if (!Array.isArray(value) || value.length <= MAX_LISTED_LENGTH) return Object.keys(value).some(mayBeObject);
-  let at = 0;
-  while (at in value && !mayBeObject(at)) at++;
-  return at < value.length;
+  if (!Array.isArray(value) || !isDense(value)) return Object.keys(value).some(mayBeObject);
+  for (let at = 0; at < value.length; at++) if (mayBeObject(at)) return true;
+  return false;
 }

@@ -1,11 +1,12 @@
 /**
- * Rule 4 of the contract. The runtime carries only an error's code, message and data, and a clone loses its name and
+ * The rule Errors of the contract. The runtime carries only an error's code, message and data, and a clone loses its name and
  * fields. So a program's error travels packed, in the data of a wrapper.
  */
 import { inspect, types } from 'node:util';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../errors.ts';
 import { attempt } from '../../util/attempt.ts';
-import { type Packed, packValue, unpackValue } from './values.ts';
+import { detach } from './buffers.ts';
+import { type Packed, packPart, packValue, unpackValue } from './values.ts';
 
 /** The limit of all fields together. Those that do not fit are left out. */
 const MAX_BYTES = 8 << 20;
@@ -39,7 +40,7 @@ interface Description {
 }
 
 /** Wraps anything that a program throws, for another thread. Never throws. */
-function wrapError(thrown: unknown): CodedError {
+export function wrapError(thrown: unknown): CodedError {
   if (isWrapper(thrown)) return thrown;
   const error = attempt(() => asError(thrown)) ?? new Error('a value that cannot be read was thrown');
   const code = attempt(() => toErrorRecord(error).code);
@@ -92,7 +93,7 @@ function isWrapper(value: unknown): value is CodedError & { data: { [WRAPPED]: P
 }
 
 function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }
 
 /** Such as that of an `AggregateError`. */
@@ -117,6 +118,8 @@ function asError(thrown: unknown): Error {
 class Describer {
   readonly descriptions: Description[] = [];
   readonly #errors: Error[];
+  /** Several fields may have the same one, so they are detached last. */
+  readonly #marked: ArrayBuffer[] = [];
   #leftBytes = MAX_BYTES;
 
   constructor(root: Error) {
@@ -124,15 +127,20 @@ class Describer {
     // The list grows meanwhile.
     for (const error of this.#errors)
       this.descriptions.push(attempt(() => this.#describe(error)) ?? { kind: -1, fields: [] });
+    for (const buffer of this.#marked) detach(buffer);
   }
 
   #describe(error: Error): Description {
     const fields: Description['fields'] = [];
-    for (const key of new Set(['name', 'message', 'stack', ...Object.getOwnPropertyNames(error)])) {
+    const keys = Object.getOwnPropertyNames(error);
+    const isEnumerable = (key: string): boolean => Object.prototype.propertyIsEnumerable.call(error, key);
+    // A thrown object is the cause, and also lends its fields. The cause gets the first result of each getter.
+    const hidden = keys.filter((key) => !isEnumerable(key));
+    for (const key of new Set(['name', 'message', 'stack', ...hidden, ...keys])) {
       const field =
         attempt(() => this.#fieldOf(Reflect.get(error, key))) ??
         (key === 'data' ? attempt(() => this.#partOf(error)) : undefined);
-      if (field) fields.push([key, Object.prototype.propertyIsEnumerable.call(error, key), field]);
+      if (field) fields.push([key, isEnumerable(key), field]);
     }
     return { kind: CLASSES.findIndex((kind) => error instanceof kind), fields };
   }
@@ -140,9 +148,7 @@ class Describer {
   /** The fields of a coded error are in its `data`, so each of them is left out by itself. */
   #partOf(error: Error): Field | undefined {
     if (!(error instanceof CodedError)) return undefined;
-    const entries = Object.entries(error.data).filter(([, value]) =>
-      attempt(() => packValue(value, 'an error', { maxBytes: this.#leftBytes })),
-    );
+    const entries = Object.entries(error.data).filter(([, value]) => attempt(() => packPart(value, this.#leftBytes)));
     return this.#itemOf(Object.fromEntries(entries));
   }
 
@@ -155,8 +161,9 @@ class Describer {
       if (!this.#errors.includes(value)) this.#errors.push(value);
       return { error: this.#errors.indexOf(value) };
     }
-    const packed = packValue(value, 'an error', { maxBytes: this.#leftBytes });
-    this.#leftBytes -= packed.length;
-    return { value: packed };
+    const { content, bytes, marked } = packPart(value, this.#leftBytes);
+    this.#leftBytes -= bytes;
+    this.#marked.push(...marked);
+    return { value: content };
   }
 }

@@ -1,53 +1,52 @@
 import { types } from 'node:util';
-import { hasGetter, hasToJson } from './json.ts';
+import {
+  causeOf,
+  hasGetter,
+  hasToJson,
+  isBinary,
+  isDense,
+  isLeaf,
+  isLiteral,
+  isObject,
+  isOrdinary,
+  isOrdinaryError,
+  isSlice,
+} from './kinds.ts';
 
 /** The receiver decodes recursively, and the main thread has a smaller stack than an actor's. */
 const MAX_DEPTH = 1_000;
-/** Listing the keys of a longer array would take more memory than the array. Only its items are visited. */
-export const MAX_LISTED_LENGTH = 1_024;
-/** A record of this many primitives is visited again faster than it is remembered. */
+/** A record or list of this many primitives is visited again faster than it is remembered. */
 const MAX_FORGOTTEN_FIELDS = 32;
-/** From this size on, it is cheaper to move a copy of a buffer to another thread than to write it into a frame. */
-export const LARGE_BYTES = 16_384;
 
-/**
- * Visits the objects of a value before it is serialized, and copies none of them. Its tests hold for objects of another
- * realm too, such as a test runner's.
- */
+/** Visits the objects of a value before it is serialized, and copies none of them. */
 export class Survey {
-  /** The first object that the serializer may not copy as `structuredClone` does, has a getter, or needs `toJSON`. */
-  unknown: object | undefined;
+  /** True if the serializer may not copy an object as `structuredClone` does, or one has a getter or needs `toJSON`. */
+  needsConversion = false;
   hasSlice = false;
-  /** The bytes that need no room in the receiver's heap. */
-  bufferBytes = 0;
-  /** The large buffers that are sent whole. */
-  readonly largeBuffers = new Set<ArrayBuffer>();
+  /** The buffers that are sent whole. */
+  readonly buffers = new Set<ArrayBuffer>();
   readonly #seen = new Set<object>();
-  readonly #ordinaryPrototypes = new Set<object | null>([Object.prototype, null]);
-  readonly #isClone: boolean;
+  #ordinaryPrototype: object | undefined;
 
-  /** @throws if the value is nested too deeply */
-  constructor(value: unknown, isClone: boolean) {
-    this.#isClone = isClone;
+  /** @throws if the value is nested too deeply, or has bytes that cannot be read */
+  constructor(value: unknown) {
     if (isObject(value)) this.#visit(value, 0);
   }
 
   #visit(value: object, depth: number): void {
-    if (this.unknown || this.#seen.has(value)) return;
+    if (this.needsConversion || this.#seen.has(value)) return;
     checkDepth(depth);
-    if (Array.isArray(value)) this.#visitArray(value, depth);
-    else if (this.#ordinaryPrototypes.has(Object.getPrototypeOf(value))) this.#visitFields(value, depth);
-    else if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) this.#visitBytes(value);
-    else this.#visitInstance(value, depth);
+    if (types.isProxy(value)) this.needsConversion = true;
+    else if (Array.isArray(value)) this.#visitArray(value, depth);
+    else if (isLiteral(value)) this.#visitFields(value, depth);
+    else if (isBinary(value)) this.#visitBytes(value);
+    else if (!isLeaf(value)) this.#visitInstance(value, depth);
   }
 
   #visitArray(items: readonly unknown[], depth: number): void {
-    let at = 0;
-    if (items.length > MAX_LISTED_LENGTH) {
-      this.#seen.add(items);
-      while (at in items) this.#visitField(items, at++, depth);
-    }
-    if (at === 0 || at < items.length) this.#visitFields(items, depth);
+    if (items.length > MAX_FORGOTTEN_FIELDS) this.#seen.add(items);
+    if (isDense(items)) for (let at = 0; at < items.length; at++) this.#visitField(items, at, depth);
+    else this.#visitFields(items, depth);
   }
 
   #visitFields(value: object, depth: number): void {
@@ -57,7 +56,7 @@ export class Survey {
   }
 
   #visitField(value: object, key: string | number, depth: number): void {
-    if (hasGetter(value, key)) this.unknown ??= value;
+    if (hasGetter(value, key)) this.needsConversion = true;
     else this.#visitChild(value, value[key as never], depth);
   }
 
@@ -68,33 +67,32 @@ export class Survey {
   }
 
   #visitInstance(value: object, depth: number): void {
-    if (isLeaf(value)) return;
     const prototype = Object.getPrototypeOf(value);
     if (types.isMap(value) || types.isSet(value)) {
       this.#visitCollection(value, depth);
-    } else if (types.isNativeError(value)) {
-      // Some versions of V8 cannot read an error that is its own cause, which a clone shows. A DOMException has a tag.
-      if (this.#isClone && !(Symbol.toStringTag in value)) this.#visitChild(value, value.cause, depth);
-      else this.unknown = value;
-    } else if (isOrdinary(prototype)) {
-      if (!hasToJson(value)) this.#ordinaryPrototypes.add(prototype);
-      else if (Object.keys(value).length === 0) this.unknown = value;
+    } else if (isOrdinaryError(value)) {
+      this.#visitChild(value, causeOf(value), depth);
+    } else if (prototype === this.#ordinaryPrototype || isOrdinary(prototype)) {
+      this.#ordinaryPrototype = prototype;
+      this.needsConversion ||= hasToJson(value) && Object.keys(value).length === 0;
       this.#visitFields(value, depth);
     } else {
-      this.unknown = value;
+      this.needsConversion = true;
     }
   }
 
   #visitBytes(value: ArrayBufferView | ArrayBuffer): void {
-    this.bufferBytes += value.byteLength;
     const isView = ArrayBuffer.isView(value);
     if (isView && isSlice(value)) {
+      // A view beyond the end of a buffer that has shrunk looks empty, but its methods throw.
+      Uint8Array.prototype.at.call(value, 0);
       this.hasSlice = true;
       return;
     }
     const buffer = isView ? value.buffer : value;
-    if (buffer.byteLength >= LARGE_BYTES && types.isArrayBuffer(buffer) && !Reflect.get(buffer, 'resizable'))
-      this.largeBuffers.add(buffer);
+    if (!types.isArrayBuffer(buffer)) throw new Error('a SharedArrayBuffer is a handle, not data');
+    if (buffer.detached) throw new Error('a buffer is detached, because it was transferred earlier');
+    this.buffers.add(buffer);
   }
 
   #visitCollection(value: object, depth: number): void {
@@ -109,23 +107,4 @@ export class Survey {
 
 export function checkDepth(depth: number): void {
   if (depth > MAX_DEPTH) throw new Error(`it has more than ${MAX_DEPTH} levels of nesting`);
-}
-
-export function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
-}
-
-export function isLeaf(value: object): boolean {
-  return types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value) || types.isBoxedPrimitive(value);
-}
-
-/** True for a class without symbols. That of a handle has a tag, or a method with which Node.js clones it. */
-export function isOrdinary(prototype: object | null): boolean {
-  if (prototype === null) return true;
-  return Object.getOwnPropertySymbols(prototype).length === 0 && isOrdinary(Object.getPrototypeOf(prototype));
-}
-
-/** True for bytes within a pool, a WebAssembly memory or a shared buffer. The rest of that must not be sent. */
-export function isSlice(view: ArrayBufferView): view is Uint8Array {
-  return types.isUint8Array(view) && (view.byteLength < view.buffer.byteLength || !types.isArrayBuffer(view.buffer));
 }

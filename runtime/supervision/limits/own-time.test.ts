@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { createRecorderMemory, readThreadStats } from '../../actor/vitals/flight-recorder.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { VirtualClock } from '../../testing/virtual-clock.ts';
 import { afterOwnTime, MAX_WAIT_MS, type ThreadUsage, WATCH_MS } from './own-time.ts';
 import { isCausedByMachine, Watchdog } from './watchdog.ts';
@@ -58,8 +58,8 @@ const scheduleOf = (...activities: Activity[]): fc.Arbitrary<Schedule> =>
   fc.array(fc.tuple(fc.constantFrom(...activities), fc.integer({ min: 300, max: 9_000 })), { minLength: 1 });
 
 for (const [name, endOf] of Object.entries(LIMITS)) {
-  test(`${name} ends a loop after its CPU time, however long it waits in between`, () => {
-    fc.assert(
+  test(`${name} ends a loop after its CPU time, however long it waits in between`, async () => {
+    await fc.assert(
       fc.property(scheduleOf('computes', 'queued', 'throttled', 'flushes'), (schedule) => {
         const endMs = endOf((atMs) => usageAt(schedule, atMs));
         const { cpuMs } = usageAt(schedule, endMs).totals!;
@@ -69,8 +69,8 @@ for (const [name, endOf] of Object.entries(LIMITS)) {
     );
   });
 
-  test(`${name} ends a deadlock, but does not count the waits before it`, () => {
-    fc.assert(
+  test(`${name} ends a deadlock, but does not count the waits before it`, async () => {
+    await fc.assert(
       fc.property(scheduleOf('queued', 'throttled', 'flushes'), (waits) => {
         const waitedMs = waits.reduce((sum, [, durationMs]) => sum + durationMs, 0);
         const endMs = endOf((atMs) => usageAt([...waits, ['sleeps', Infinity]], atMs));

@@ -1,4 +1,4 @@
-/** A thread's own time is that in which it computes or sleeps. Time in which it waits for a core or a disk is not. */
+/** A thread's own time is that in which it computes or sleeps. Time in which it waits for a core, a disk or a debugger is not. */
 import type { Clock } from '../../clock.ts';
 
 /** The longest interval of heartbeats and checks. Each one wakes a thread. */
@@ -9,8 +9,8 @@ export const MAX_WAIT_MS = 300_000;
 
 /** What a thread is doing at one moment. */
 export interface ThreadUsage {
-  /** A `runnable` thread is running, waiting for a core, or throttled by its cgroup. */
-  readonly state: 'runnable' | 'sleeping' | 'disk' | 'unknown';
+  /** A `runnable` thread is running, waiting for a core, or throttled by its cgroup. A debugger has stopped a `paused` one. */
+  readonly state: 'runnable' | 'sleeping' | 'disk' | 'paused' | 'unknown';
   /** If the state is unknown: the part of a core that a busy thread gets at the machine's load. Defaults to 1. */
   readonly coreShare?: number;
   /** Since the thread started. Only Linux reports them. */
@@ -36,8 +36,15 @@ export class OwnTime {
   waitedMs = 0;
   #totals: ThreadUsage['totals'];
 
-  /** Adds an interval. @param usage sampled at its end */
+  /**
+   * Adds an interval. A pause begins the period again, so that no number of steps in a debugger adds up to a limit.
+   * @param usage sampled at its end
+   */
   add(intervalMs: number, usage: ThreadUsage): void {
+    if (usage.state === 'paused') {
+      [this.ownMs, this.waitedMs, this.#totals] = [0, 0, undefined];
+      return;
+    }
     const ownMs = Math.min(intervalMs, this.#ownPart(intervalMs, usage));
     this.ownMs += ownMs;
     this.waitedMs += intervalMs - ownMs;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import { calmCheckMs, RUNAWAY_CHECK_MS, RunawayDetector } from './runaway.ts';
 
 const MB = 2 ** 20;
@@ -59,8 +59,8 @@ for (const [kind, steps] of [
   ['blocked', stepsOf(between(0, 3), between(0, 500), ANY)],
   ['native', stepsOf(between(0, 3), NONE, ANY)],
 ] as const) {
-  test(`a ${kind} thread is not ended for the growth of others`, () => {
-    fc.assert(fc.property(steps, (given) => simulate(kind, given).endedAtMb === null));
+  test(`a ${kind} thread is not ended for the growth of others`, async () => {
+    await fc.assert(fc.property(steps, (given) => simulate(kind, given).endedAtMb === null));
   });
 }
 
@@ -68,11 +68,11 @@ for (const [kind, mostMb] of [
   ['blocked', LIMIT_MB + 80],
   ['native', 2 * LIMIT_MB + 80],
 ] as const) {
-  test(`a ${kind} runaway is ended before it has taken ${mostMb} MB, whatever others allocate`, () => {
+  test(`a ${kind} runaway is ended before it has taken ${mostMb} MB, whatever others allocate`, async () => {
     const steps = fc.oneof(
       ...[NONE, between(0, 500)].map((others) => stepsOf(between(10, 40), between(0, 50), others)),
     );
-    fc.assert(fc.property(steps, (given) => (simulate(kind, given).endedAtMb ?? Infinity) <= mostMb));
+    await fc.assert(fc.property(steps, (given) => (simulate(kind, given).endedAtMb ?? Infinity) <= mostMb));
   });
 }
 
@@ -82,7 +82,7 @@ test('a blocked thread is left alone while the process keeps its size', () => {
   assert.equal(simulate('blocked', [{ own: 0, churn: 0, others: 900 }, ...steady]).requests, 2);
 });
 
-test('rare checks end a runaway as early as frequent ones, whenever it begins', () => {
+test('rare checks end a runaway as early as frequent ones, whenever it begins', async () => {
   const property = fc.property(
     between(400, 4_096),
     between(100, 1_700),
@@ -108,5 +108,5 @@ test('rare checks end a runaway as early as frequent ones, whenever it begins', 
       }
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -2,9 +2,9 @@ import type { DeclaredActor } from '../../actor/control.ts';
 import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../../actor/vitals/flight-recorder.ts';
 import type { Clock } from '../../clock.ts';
 import { OP } from '../../messaging/wire.ts';
-import type { Child } from '../child.ts';
+import type { Incarnation } from '../incarnation.ts';
 import { isCausedByMachine } from '../limits/watchdog.ts';
-import type { ActorThread, Death } from '../threads/thread.ts';
+import type { Death } from '../threads/thread.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { FatalRequest } from './dead-letters.ts';
 import { fileTime, RetainedFiles } from './retained-files.ts';
@@ -24,14 +24,14 @@ interface CrashContext {
 
 /** Builds a crash report from a dead thread's shared memory, and identifies the request to blame, if any. */
 export function buildCrashReport(
-  child: Child,
-  { thread, death }: { thread: ActorThread; death: Death },
+  { child, number, thread, bornMs, declared }: Incarnation,
+  death: Death,
   { names, clock, software, decision }: CrashContext,
 ): { report: CrashReport; request: FatalRequest | null } {
   const nowMs = clock.monotonicMs();
   const figures = readThreadStats(thread.box);
   const blamed = readBlamed(thread.box, names, death.unforeseen && !isCausedByMachine(death.reason));
-  const blamedName = blamed === null ? '' : messageName(blamed, child.declared);
+  const blamedName = blamed === null ? '' : messageName(blamed, declared);
   const { code, message, data } = death.reason;
   const actor = child.spec.name;
   const report: CrashReport = {
@@ -39,10 +39,10 @@ export function buildCrashReport(
     time: new Date(clock.now()).toISOString(),
     software,
     actor,
-    incarnation: child.incarnation,
+    incarnation: number,
     reason: { code, message, data },
     stack: death.stack,
-    lived_ms: nowMs - child.bornMs,
+    lived_ms: nowMs - bornMs,
     silent_ms: figures.beats > 0 ? Math.max(0, nowMs - figures.beatMs) : 0,
     cpu_s: figures.cpuSeconds,
     memory: {
@@ -55,7 +55,7 @@ export function buildCrashReport(
     messages: readMessages(thread.box, names).map((one) => ({
       at: new Date(one.atMs).toISOString(),
       from: one.from,
-      message: messageName(one, child.declared),
+      message: messageName(one, declared),
       inHand: one.inHand,
     })),
     decision,

@@ -34,15 +34,15 @@ export class DeathRecords {
   }
 
   /** Writes a report for a crash. A requested termination is recorded without one. */
-  record({ child, thread }: Incarnation, death: Death, decision: string): LastDeath {
+  record(incarnation: Incarnation, death: Death, decision: string): LastDeath {
     const { clock } = this.#options;
     const { code, message } = death.reason;
     const fields = { at_ms: clock.now(), code, message, selfInflicted: death.selfInflicted };
     if (!death.selfInflicted) return { ...fields, report: null };
-    this.#metrics.crashes.inc({ actor: child.spec.name });
+    this.#metrics.crashes.inc({ actor: incarnation.child.spec.name });
     const { software } = this.#options;
     const report = this.#kept('crash report', () => {
-      const found = buildCrashReport(child, { thread, death }, { names: this.#names, clock, software, decision });
+      const found = buildCrashReport(incarnation, death, { names: this.#names, clock, software, decision });
       if (found.request) this.#count(found.request);
       return this.#crashes.write(found.report);
     });

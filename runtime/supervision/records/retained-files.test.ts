@@ -26,3 +26,10 @@ test("a crash loop does not displace another actor's report", () => {
   for (const name of ['1a', '2b', '3b', '4b', '5b']) files.write(`${name}.json`, {});
   assert.deepEqual(readdirSync(directory).sort(), ['1a.json', '4b.json', '5b.json']);
 });
+
+test('files from a clock that was ahead do not displace a new one', () => {
+  const directory = temporaryDirectory();
+  const files = new RetainedFiles(directory, 2);
+  for (const name of ['8', '9', '1']) files.write(`${name}.json`, {});
+  assert.deepEqual(readdirSync(directory).sort(), ['1.json', '9.json']);
+});

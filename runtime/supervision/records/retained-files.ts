@@ -26,7 +26,8 @@ export class RetainedFiles {
     writeFileAtomically(join(this.#directory, name), `${text}\n`, 0o600);
     const names = listDirectory(this.#directory).filter((one) => one.endsWith('.json'));
     const owned = new Map<string, string[]>(names.sort().map((one) => [this.#ownerOf(one), []]));
-    for (const one of names) owned.get(this.#ownerOf(one))!.push(one);
+    // The new file is the newest, even if others are from a clock that was ahead.
+    for (const one of [...names.filter((other) => other !== name), name]) owned.get(this.#ownerOf(one))!.push(one);
     for (let count = names.length; count > this.#limit; count--) {
       const most = [...owned.values()].reduce((a, b) => (b.length > a.length ? b : a));
       rmSync(join(this.#directory, most.shift()!), { force: true });

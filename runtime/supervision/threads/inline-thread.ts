@@ -89,6 +89,10 @@ export class InlineThread implements ActorThread {
     throw new Error('A fault needs a worker thread.');
   }
 
+  inform(news: unknown): void {
+    afterIo(() => this.#control.inform(news));
+  }
+
   probe(): void {
     this.#recorder.beat(systemClock.monotonicMs(), 0);
   }

@@ -8,14 +8,19 @@ export type Post = <T>(method: string, params?: object) => Promise<T>;
 
 /**
  * Runs `work` with a session, whose end undoes whatever it has enabled.
+ * @param onEvent receives the name of each event of the worker
  * @throws if the inspector is not permitted, or the worker has ended
  */
-export async function inspectThread<T>(worker: Worker, work: (post: Post) => Promise<T>): Promise<T> {
+export async function inspectThread<T>(
+  worker: Worker,
+  work: (post: Post) => Promise<T>,
+  onEvent?: (method: string) => void,
+): Promise<T> {
   if (!isMainThread) throw new Error('only the main thread can inspect workers');
   const session = new (await import('node:inspector/promises')).Session();
   session.connect();
   try {
-    return await work(await attach(session, worker));
+    return await work(await attach(session, worker, onEvent));
   } finally {
     // A session must not end inside one of its own callbacks.
     afterIo(() => session.disconnect());
@@ -23,7 +28,7 @@ export async function inspectThread<T>(worker: Worker, work: (post: Post) => Pro
 }
 
 /** The result takes one call at a time. */
-async function attach(session: Session, { threadId }: Worker): Promise<Post> {
+async function attach(session: Session, { threadId }: Worker, onEvent?: (method: string) => void): Promise<Post> {
   let sessionId: string | undefined;
   let settle: (answer: { result?: unknown; error?: { message: string } }) => void = () => undefined;
   const ended = { error: { message: 'the thread has ended' } };
@@ -33,6 +38,7 @@ async function attach(session: Session, { threadId }: Worker): Promise<Post> {
   session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
     const message = JSON.parse(params.message);
     if ('id' in message) settle(message);
+    else onEvent?.(message.method);
   });
   session.on('NodeWorker.detachedFromWorker', ({ params }) => {
     if (params.sessionId !== sessionId) return;

@@ -19,6 +19,7 @@ import { CodedError, fromErrorRecord, toErrorRecord } from '../../errors.ts';
 import type { LogLevel } from '../../logging/logging.ts';
 import { suspendHeapSize } from '../../v8-flags.ts';
 import { afterOwnTime, type ThreadUsage } from '../limits/own-time.ts';
+import { Breakpoints } from './breakpoints.ts';
 import { ControlCalls } from './control-calls.ts';
 import type { CpuProfile } from './cpu-profile.ts';
 import { Profiler } from './profiler.ts';
@@ -90,6 +91,8 @@ export interface ActorThread {
   ready(timeoutMs: number): Promise<void>;
   /** Injects a fatal fault. Resolves before the fault takes effect. */
   inject(fault: ThreadFault, timeoutMs: number): Promise<void>;
+  /** Passes news to the actor's `Layer`, in order with the other calls. One that has not loaded misses it. */
+  inform?(news: unknown): void;
   /** Asks for a heartbeat now. */
   probe(): void;
   /** What the thread is doing, as the operating system sees it. */
@@ -152,8 +155,10 @@ export class WorkerThread implements ActorThread {
   readonly #control: Remote<WorkerControl>;
   readonly #options: ThreadOptions;
   readonly #profiler: Profiler;
-  readonly #callUsage = (): ThreadUsage => readUsageWithAsyncIo(this.box);
+  readonly #breakpoints: Breakpoints;
+  readonly #callUsage = (): ThreadUsage => this.#breakpoints.mark(readUsageWithAsyncIo(this.box));
   #isStopRequested = false;
+  #isStopGraceful = false;
   #verdict: CodedError | undefined;
   #ending: Promise<void> | undefined;
   #measurement: Promise<number | null> | undefined;
@@ -162,7 +167,7 @@ export class WorkerThread implements ActorThread {
     this.#name = start.name;
     this.#options = options;
     const workerData: WorkerStart = { ...start, box: this.box };
-    this.#worker = createWorker(new URL(options.entry ?? '../../worker.js', import.meta.url), {
+    this.#worker = createWorker(new URL(options.entry ?? '../../worker.ts', import.meta.url), {
       name: start.name,
       workerData,
       resourceLimits: {
@@ -180,6 +185,7 @@ export class WorkerThread implements ActorThread {
       worker: this.#worker,
       ping: () => this.#control.beat(),
     });
+    this.#breakpoints = new Breakpoints(this.#worker, this.box, options.clock);
     this.#calls = new ControlCalls(start.name, options.clock, this.died);
   }
 
@@ -206,7 +212,7 @@ export class WorkerThread implements ActorThread {
   }
 
   usage(): ThreadUsage {
-    return readUsage(this.box);
+    return this.#breakpoints.mark(readUsage(this.box));
   }
 
   measureMemory(): Promise<number | null> {
@@ -219,6 +225,10 @@ export class WorkerThread implements ActorThread {
 
   profile(durationMs: number): Promise<CpuProfile> {
     return this.#profiler.record(durationMs);
+  }
+
+  inform(news: unknown): void {
+    void this.#control.inform(news);
   }
 
   probe(): void {
@@ -234,9 +244,10 @@ export class WorkerThread implements ActorThread {
   }
 
   async stop(timeoutMs: number): Promise<void> {
-    this.#isStopRequested = true;
+    this.#isStopRequested = this.#isStopGraceful = true;
     // Elapsed time counts here, because whoever stops a process allows it only so long.
-    await this.#calls.run<Outcome<void>>('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
+    const usage = this.#breakpoints.elapsedUsage();
+    await this.#calls.run<Outcome<void>>('stop', () => this.#control.stop(), timeoutMs, usage).catch(() => undefined);
     await this.terminate();
   }
 
@@ -300,7 +311,7 @@ export class WorkerThread implements ActorThread {
     const reason = this.#verdict ?? (threw ? fromErrorRecord(toErrorRecord(error)) : this.#exited(exitCode));
     const stack = threw && error instanceof Error ? (error.stack ?? '') : '';
     return {
-      selfInflicted: !this.#isStopRequested,
+      selfInflicted: !this.#isStopRequested || (threw && this.#isStopGraceful),
       reason,
       thrown: threw ? error : undefined,
       stack,

@@ -8,8 +8,10 @@ export function unstartedThread(actor: string, cause: unknown): ActorThread {
   const message =
     `no thread could be created for ${actor} (${toErrorRecord(cause).message}). ` +
     'Check the limit of tasks (TasksMax=, ulimit -u, the PID limit of a pod) and the free memory';
-  const isOtherBuild = cause instanceof CodedError && cause.code === 'INSTALLATION_CHANGED';
-  const reason = isOtherBuild ? cause : new CodedError('THREAD_UNAVAILABLE', message, { actor }, { cause });
+  const reason =
+    cause instanceof CodedError && cause.code !== 'FAULT_INJECTED'
+      ? cause
+      : new CodedError('THREAD_UNAVAILABLE', message, { actor }, { cause });
   const refuse = (): Promise<never> => Promise.reject(reason);
   const nothing = async (): Promise<void> => undefined;
   return {

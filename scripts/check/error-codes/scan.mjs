@@ -1,5 +1,5 @@
 /** Finds the error codes in a source file. It reads only the syntax, because checking types takes far longer. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 
 /** Codes reach `CodedError` through helpers and tables, so every string of this form counts as one. */
 const SEVERAL_WORDS = /^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$/;
@@ -50,10 +50,10 @@ function listNameOf(object, file) {
  * Every mention of a code, as `{ kind, code, place }`. The kinds are `listed` (with its `list`), `thrown`, `printed`,
  * `composed`, `compared`, `startsWith`, `endsWith`, and `key` (with all `keys` of its object).
  */
-export function scan(file, text) {
+export function scan(api, file, text) {
   if (!/['`}][A-Z_]{2}|[A-Z]{2}:|Code/.test(text)) return [];
-  const options = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
-  const source = ts.createSourceFile(file, text, options, true);
+  using parsed = api.createSourceFile(file, text);
+  const source = parsed.sourceFile;
   const mentions = [];
   const add = (node, kind, code, rest) => {
     if (kind === undefined || code === undefined) return;
@@ -61,7 +61,7 @@ export function scan(file, text) {
     mentions.push({ kind, code, place: `${file}:${line + 1}`, ...rest });
   };
   const visit = (node) => {
-    if (ts.isStringLiteralLike(node)) add(node, kindOfString(node), node.text);
+    if (ts.isStringLiteralLikeNode(node)) add(node, kindOfString(node), node.text);
     if (ts.isTemplateExpression(node)) {
       const pattern = [node.head.text, ...node.templateSpans.map(({ literal }) => literal.text)].join('*');
       if (COMPOSED.test(pattern) || kindOfString(node) === 'thrown') add(node, 'composed', pattern);
@@ -71,7 +71,7 @@ export function scan(file, text) {
       const [list, keys] = [listNameOf(node, file), keysOf(node).map(nameOf)];
       for (const key of keysOf(node)) add(key, list ? 'listed' : 'key', key.text, { list, keys });
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(source);
   return mentions;

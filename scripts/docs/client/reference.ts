@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type TS from 'typescript';
+import type * as ts from 'typescript/sync';
 import { GENERATED, markdownTable } from '../modules.ts';
 import { Declarations, isCallable, ownerOf, parametersOf, typeOf } from './declarations.ts';
 
@@ -15,9 +15,9 @@ const code = (text: string): string => `\`${text}\``;
 /** Lists the methods, messages, functions and options of both libraries. @throws if one has no doc comment */
 export function clientReference(root: string): string {
   const [clientEntry, lightEntry] = [join(root, 'sdk/client.ts'), join(root, 'sdk/light-client.ts')];
-  const source = new Declarations([clientEntry, lightEntry]);
+  using source = new Declarations([clientEntry, lightEntry]);
   const [client, light] = [source.exportsOf(clientEntry), source.exportsOf(lightEntry)];
-  const methods = (type: TS.Symbol, owner: string): TS.Symbol[] =>
+  const methods = (type: ts.Symbol, owner: string): ts.Symbol[] =>
     source.membersOf(type).filter((one) => ownerOf(one) === owner && !LOW_LEVEL.has(one.name));
   const clientMethods = (owner: string): string => callTable(source, methods(client.get('Client')!, owner));
   const options = [...client].filter(([name]) => name.endsWith('Options')).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -73,14 +73,14 @@ ${callTable(source, own)}
 `;
 }
 
-function callTable(source: Declarations, symbols: readonly TS.Symbol[]): string {
+function callTable(source: Declarations, symbols: readonly ts.Symbol[]): string {
   const rows = symbols
     .filter(isCallable)
     .map((one) => [code(`${one.name}(${parametersOf(one).join(', ')})`), code(typeOf(one)), describe(source, one)]);
   return markdownTable(['call', 'returns', 'meaning'], rows);
 }
 
-function messageTable(source: Declarations, symbols: readonly TS.Symbol[]): string {
+function messageTable(source: Declarations, symbols: readonly ts.Symbol[]): string {
   const rows = symbols.filter(isCallable).map((one) => {
     const fields = source.fieldsOf(one).filter((field) => field !== 'addressPrefix?');
     return [code(one.name), fields.map(code).join(', '), describe(source, one)];
@@ -89,8 +89,8 @@ function messageTable(source: Declarations, symbols: readonly TS.Symbol[]): stri
 }
 
 /** Inherited options are only linked, if their own interface has a section. */
-function optionsSection(source: Declarations, name: string, type: TS.Symbol): string {
-  const sectionOf = (member: TS.Symbol): string => EXPORTED_AS[ownerOf(member)] ?? ownerOf(member);
+function optionsSection(source: Declarations, name: string, type: ts.Symbol): string {
+  const sectionOf = (member: ts.Symbol): string => EXPORTED_AS[ownerOf(member)] ?? ownerOf(member);
   const members = source.membersOf(type);
   const bases = [...new Set(members.map(sectionOf))].filter((base) => base !== name && base.endsWith('Options'));
   const rows = members
@@ -104,7 +104,7 @@ function optionsSection(source: Declarations, name: string, type: TS.Symbol): st
   ].join('\n\n');
 }
 
-function describe(source: Declarations, symbol: TS.Symbol): string {
+function describe(source: Declarations, symbol: ts.Symbol): string {
   const comment = source.commentOf(symbol);
   if (comment === '') throw new Error(`${symbol.name} needs a doc comment for docs/reference/client.md`);
   return comment;

@@ -25,9 +25,9 @@ interface Entry extends Operation {
 }
 
 /** The page of all routes. `notes.md.in` has its introduction, and further rules below the path of a route. */
-export async function httpReference(built: string): Promise<string> {
-  const document = JSON.parse(await openapiReference(built)) as Document;
-  const [introduction, ...notes] = readFileSync(join(built, '../scripts/docs/http/notes.md.in'), 'utf8').split(/^@ /m);
+export async function httpReference(root: string): Promise<string> {
+  const document = JSON.parse(await openapiReference(root)) as Document;
+  const [introduction, ...notes] = readFileSync(join(root, 'scripts/docs/http/notes.md.in'), 'utf8').split(/^@ /m);
   const noteOf = ({ path }: Entry) => notes.find((note) => note.startsWith(`${path}\n`))?.slice(path.length) ?? '';
   const tables = new FieldTables(document);
   const entries = Object.entries(document.paths)

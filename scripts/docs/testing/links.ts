@@ -56,8 +56,7 @@ export class FileSet {
     const [path, anchor] = target.split('#') as [string, string?];
     if (!this.#paths.has(path.replace(/\/$/, ''))) return false;
     if (anchor === undefined) return true;
-    if (!this.#anchors.has(path)) this.#anchors.set(path, findAnchors(readProse(this.#root, path)));
-    return this.#anchors.get(path)!.has(anchor);
+    return this.#anchors.getOrInsertComputed(path, () => findAnchors(readProse(this.#root, path))).has(anchor);
   }
 
   /** One line for each link that leaves the set or names a missing heading. */

@@ -98,17 +98,12 @@ export function toJsonHeight(name: string, height: bigint | number): number {
   return Number(height);
 }
 
-/** The field of a request, in which 0 means the latest block. */
-export function atHeight(options: QueryOptions = {}): { height: number } {
-  return { height: toJsonHeight('height', options.height ?? 0) };
-}
-
-/** The option that is 0, which a node takes for the latest block, although `height - 1n` of block 1 means the genesis. */
-export function findZeroHeight(options: object): 'height' | 'toHeight' | undefined {
-  return (['height', 'toHeight'] as const).find((name) => [0, 0n].includes(Object(options)[name]));
+/** The field of a request. Without it, a node answers for the latest block. */
+export function atHeight({ height }: QueryOptions = {}): { height: number | undefined } {
+  return { height: height === undefined || height === null ? undefined : toJsonHeight('height', height) };
 }
 
 /** For a method that takes no height. A program without types would otherwise mistake the latest answer for an old one. */
 export function refuseHeight(options: object = {}): void {
-  checkArgument(!(options as QueryOptions).height, 'height', 'left out: this method takes none');
+  checkArgument(((options as QueryOptions).height ?? null) === null, 'height', 'left out: this method takes none');
 }

@@ -9,10 +9,10 @@ import { atHeight, type QueryOptions } from './options.ts';
  */
 export async function readParams(node: Connection, options?: QueryOptions): Promise<Map<string, string>> {
   const { height } = atHeight(options);
+  const past = height === undefined ? null : await node.call(getGovernance, { height }, options);
   const latest = await node.call(listParams, undefined, options);
-  if (height === 0) return new Map(latest.map((one) => [one.parameter_name, one.parameter_value]));
-  const { parameters } = await node.call(getGovernance, { height }, options);
-  const params = new Map(parameters.map(({ name, value }) => [name, value]));
+  if (past === null) return new Map(latest.map((one) => [one.parameter_name, one.parameter_value]));
+  const params = new Map(past.parameters.map(({ name, value }) => [name, value]));
   for (const { parameter_name: name } of latest.filter((one) => !params.has(one.parameter_name))) {
     const found = await orNull(node.call(getParam, { param_name: name, height }, options), 'PARAM_NOT_FOUND');
     if (found !== null) params.set(name, found.parameter_value);

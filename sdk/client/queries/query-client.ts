@@ -1,3 +1,4 @@
+import { interruptible } from '#api/client/abort.ts';
 import { Connection, type RequestOptions } from '#api/client/connection.ts';
 import { checkArgument } from '#api/client/errors.ts';
 import type { Notation } from '#chain/transactions/signed-text.ts';
@@ -107,7 +108,7 @@ export class QueryClient extends Connection {
     );
   }
 
-  /** The balance in uPOKT. It is 0 for an address that never received funds. */
+  /** The balance of an account or a pool in uPOKT. It is 0 for an address that never received funds. */
   async balance(address: Hex, options?: QueryOptions): Promise<bigint> {
     const { getAccount, toBigInt } = await loadApi();
     const { coins } = await this.call(getAccount, await this.#addressAt(address, options), options);
@@ -128,9 +129,9 @@ export class QueryClient extends Connection {
         options,
       );
       // Genesis has no height to ask for, so the first block can come between two requests.
-      if (amounts.length > 0 && height === 0 && page.height > 0)
+      if (amounts.length > 0 && height === undefined && page.height > 0)
         return this.balancesOf(addresses, { ...options, height: page.height });
-      height = page.height;
+      height = page.height || undefined;
       amounts.push(...page.balances.map(({ amount }) => toBigInt(amount)));
     }
     return amounts;
@@ -141,7 +142,7 @@ export class QueryClient extends Connection {
     const { followCursor, listTokenBalances, toTokenBalance } = await loadApi();
     const request = await this.#addressAt(address, options);
     // All pages are read at one height, so that a new block cannot shift them.
-    request.height ||= Number(await this.height(options));
+    request.height ??= Number(await this.height(options));
     yield* followCursor(this, listTokenBalances, request, (page) => page.balances.map(toTokenBalance), options);
   }
 
@@ -250,6 +251,7 @@ export class QueryClient extends Connection {
   async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
     const { getSession, toSession } = await loadApi();
     const { address, height } = await this.#addressAt(application, options);
+    checkArgument(height !== 0, 'height', '1 or more, or left out for the next block');
     const request = { app_address: address, chain: service, session_height: height };
     return toSession(await this.call(getSession, request, options));
   }
@@ -292,7 +294,13 @@ export class QueryClient extends Connection {
   }
 
   /** Yields each event once and in order, and resumes after an outage. A client's subscriptions share a connection. */
-  async *subscribe<Name extends ChainEvent['event']>(
+  subscribe<Name extends ChainEvent['event']>(
+    options: SubscribeOptions<Name>,
+  ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
+    return interruptible(options.signal, (signal) => this.#events({ ...options, signal }));
+  }
+
+  async *#events<Name extends ChainEvent['event']>(
     options: SubscribeOptions<Name>,
   ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
     const { checkTypeFilter, subscribe, toEvent } = await loadApi();
@@ -316,7 +324,10 @@ export class QueryClient extends Connection {
     return resolved;
   }
 
-  async #addressAt(address: Hex, options: QueryOptions | undefined): Promise<{ address: string; height: number }> {
+  async #addressAt(
+    address: Hex,
+    options: QueryOptions | undefined,
+  ): Promise<{ address: string; height: number | undefined }> {
     return { address: await this.resolveAddress(address, options), ...atHeight(options) };
   }
 

@@ -106,14 +106,14 @@ function toVoucher({ denom, amount }: Voucher) {
   return { denom, amount: toBigInt(amount) };
 }
 
-const PAYING_TYPES = ['utility.MessageSend', 'utility.MessageDaoTreasury'];
-
-/** @throws NODE_ANSWER if the node is too old to list payments, because its caller would miss a deposit */
-function toPaid(json: Pick<CommittedTx, 'payments' | 'payees'>, type: string, code: number): types.Paid {
-  const { payments = [], payees = [] } = json;
-  if (payments.length === 0 && code === 0 && PAYING_TYPES.includes(type))
-    throw new CodedError('NODE_ANSWER', 'The node does not list payments. Use a node of Potoroo 1.0.0 or later.');
+function toPaid({ payments = [], payees = [] }: Pick<CommittedTx, 'payments' | 'payees'>): types.Paid {
   return { payments: payments.map((one) => ({ ...one, ...bigints(one, 'amount') })), payees };
+}
+
+/** @throws NODE_ANSWER if a successful transfer has no payment, because the caller would miss a deposit */
+function toCommittedPaid(json: Pick<CommittedTx, 'payments' | 'payees'>, type: string, code: number): types.Paid {
+  if (type !== 'utility.MessageSend' || code !== 0 || json.payments?.length) return toPaid(json);
+  throw new CodedError('NODE_ANSWER', 'The node does not list payments. Use a node of Potoroo 1.0.0 or later.');
 }
 
 export function toTransaction(json: CommittedTx): types.CommittedTransaction {
@@ -124,7 +124,7 @@ export function toTransaction(json: CommittedTx): types.CommittedTransaction {
     ...bigints(json, 'height'),
     ...pick(json, 'index', 'timestamp_ms', 'result_code', 'error', 'signer_addr', 'recipient_addr', 'message_type'),
     created: json.created ?? [],
-    ...toPaid(json, json.message_type, json.result_code),
+    ...toCommittedPaid(json, json.message_type, json.result_code),
     fee: toBigInt(fee.amount),
     ...(json.cost && { cost: toCost(json.cost) }),
     message: {
@@ -142,14 +142,13 @@ function toCost(json: Cost): types.TransactionCost {
   return bigints(json, 'total', 'fee', 'state_growth', 'service_fee');
 }
 
-export function toDryRun({ payments = [], payees = [], ...json }: DryRunResult): types.DryRun {
+export function toDryRun(json: DryRunResult): types.DryRun {
   return {
     ...pick(json, 'accepted', 'result_code', 'error', 'created'),
     ...bigints(json, 'height', 'balance_before', 'balance_after'),
     cost: toCost(json.cost),
     ...(json.execution && { execution: pick(json.execution, 'result_code', 'error') }),
-    payments: payments.map((one) => ({ ...one, ...bigints(one, 'amount') })),
-    payees,
+    ...toPaid(json),
   };
 }
 
@@ -289,7 +288,7 @@ export function toEvent(json: Extract<Event, { event: types.ChainEvent['event'] 
         ...pick(json, 'event', 'index', 'timestamp_ms', 'hash', 'type', 'sender', 'recipient', 'memo', 'code', 'error'),
         amount: json.amount === null ? null : toBigInt(json.amount),
         voucher: json.voucher ? toVoucher(json.voucher) : null,
-        ...toPaid(json, json.type, json.code),
+        ...toCommittedPaid(json, json.type, json.code),
       };
     case 'balance_change':
       return { event: json.event, ...toBalanceEntry(json) };

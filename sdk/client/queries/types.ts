@@ -14,9 +14,9 @@ export interface Health {
   readonly reasons: readonly string[];
   /** -1 while the node's database is unavailable. */
   readonly height: bigint;
-  /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks, or before version 6. */
+  /** How far ahead the last valid height of a transaction may be. A node of 2.0.0 omits it if that is 1,000 blocks. */
   readonly txWindowBlocks?: number | undefined;
-  /** The time between blocks under load. Absent if that is 500 ms, or before version 6. */
+  /** The time between blocks under load. A node of 2.0.0 omits it if that is 500 ms. */
   readonly blockIntervalMs?: number | undefined;
   /** From protocol version 4 on. */
   readonly stateSize?: StateSize | undefined;

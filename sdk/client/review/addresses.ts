@@ -1,7 +1,7 @@
 /** The hazards of addresses that get tokens or authority. */
 
 import { bech32, bech32m } from '@scure/base';
-import { hasGroupPrefix, readRecipient, withNetworkProblem } from '#api/text/recipient.ts';
+import { isEthereumForm, readRecipient, UNCHECKED_HEX, withNetworkProblem } from '#api/text/recipient.ts';
 import { fromBech32, HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { normalizeHex, toHex } from '#chain/encoding/hex.ts';
 import { isOwnerParam } from '#chain/state/params.ts';
@@ -24,7 +24,12 @@ type AddressState = SignerKnowledge & {
   };
 };
 
-const ASK_AGAIN = "Ask for the account's Bech32 address";
+export const ASK_AGAIN = "Ask for the account's Bech32 address";
+/** Any other unspendable address is so in every spelling. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  ethereum: ASK_AGAIN,
+  missingGroup: 'Check the address, or create the group first',
+};
 
 export function findRecipientHazards(messages: readonly Message[], state: ReviewState): Hazard[] {
   return [...findAddressHazards(messages.flatMap(addressUsesOf), state), ...messages.flatMap(findMistypedReceiver)];
@@ -63,9 +68,9 @@ function namedBy(message: Message): { role: AddressUse['role']; addresses: strin
 
 /** Those of the typed addresses that have no checksum, by their hex form. */
 export function typedInHex({ typedAddresses = [] }: SignerKnowledge): Map<string, string> {
-  return new Map(
-    typedAddresses.map((text) => [normalizeHex(text), text] as const).filter(([hex]) => HEX_ADDRESS.test(hex)),
-  );
+  // Of two spellings of one address, the later one stays.
+  const texts = [...typedAddresses, ...typedAddresses.filter(isEthereumForm)];
+  return new Map(texts.map((text) => [normalizeHex(text), text] as const).filter(([hex]) => HEX_ADDRESS.test(hex)));
 }
 
 /** At most one for each use. A launch's files have addresses without messages. */
@@ -75,27 +80,29 @@ export function findAddressHazards(uses: readonly AddressUse[], state: AddressSt
   const actors = new Set(chain?.actors.map(({ address }) => address));
   const validators = chain?.actors.filter(({ actorType }) => actorType === 'validator') ?? [];
   const outputs = new Map(validators.map(({ address, outputAddr }) => [address, outputAddr]));
+  // A key that is its own output address is its operator's account too. And an operator funds its own validator's fees.
+  const isForeignSigningKey = (address: string, signer: string | undefined): boolean => {
+    const output = outputs.get(address);
+    return output !== undefined && output !== address && output !== signer && !own.has(output) && !own.has(address);
+  };
   return uses.flatMap(({ address, role, signer }): Hazard[] => {
     const isProven = own.has(address) || actors.has(address) || chain?.groups.has(address) === true;
     const text = (!isProven && typed.get(address)) || address;
     const { problem } = withNetworkProblem(readRecipient(text, ''), {
       hasGroup: () => chain === undefined || role === 'abroad' || chain.groups.has(address),
-      // Its operator funds a validator's key for its fees.
-      isValidator: () =>
-        role === 'payment' && outputs.has(address) && !own.has(address) && outputs.get(address) !== signer,
+      isValidator: () => role === 'payment' && isForeignSigningKey(address, signer),
     });
     if (problem?.kind === 'referendum' && role === 'owner') return [];
     if (problem?.kind === 'validator') {
-      const remedy = "Delegate to it instead, or pay its operator's own account";
+      const remedy = 'Delegate to it instead, or pay its output address';
       return [{ code: 'ADDRESS_OF_VALIDATOR', problem: problem.text, remedy, address: text }];
     }
     if (problem !== null) {
-      const remedy = hasGroupPrefix(address) ? 'Check the address, or create the group first' : ASK_AGAIN;
+      const remedy = REMEDIES[problem.kind] ?? 'Choose another address';
       return [{ code: 'ADDRESS_UNSPENDABLE', problem: problem.text, remedy, address: text }];
     }
     if (isProven || !typed.has(address) || chain?.usedAddresses.has(address)) return [];
-    const unknown = 'the address is new, and is in hex, which has no checksum. One wrong digit would go unnoticed';
-    return [{ code: 'ADDRESS_UNKNOWN', problem: unknown, remedy: ASK_AGAIN, address: text }];
+    return [{ code: 'ADDRESS_UNKNOWN', problem: UNCHECKED_HEX, remedy: ASK_AGAIN, address: text }];
   });
 }
 

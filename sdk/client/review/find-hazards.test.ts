@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import { DEFAULT_PARAMS, laterParams } from '#chain/state/params.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import type { Actor, Delegation, Referendum } from '../queries/types.ts';
 import * as messages from '../transactions/messages.ts';
 import { findHazards } from './find-hazards.ts';
@@ -46,6 +46,32 @@ test('one wrong digit of a known address is noticed in every letter case', () =>
   assert.deepEqual([pay(NEW), pay(`0x${NEW}`)], [[], ['ADDRESS_UNSPENDABLE']]);
 });
 
+test("a validator's key is a hazard to pay only if it is somebody else's, and not that one's account", () => {
+  const validator = VALIDATORS[0]!.hex;
+  const pay = (outputAddr: string, ownAddresses: string[] = []) =>
+    codesOf(
+      messages.send({ from: signer, to: validator, amount: 1n }),
+      stateOf({ actors: [validatorOf(validator, { outputAddr })] }, { ownAddresses }),
+    );
+  assert.deepEqual(pay(NEW), ['ADDRESS_OF_VALIDATOR']);
+  assert.deepEqual([pay(validator), pay(signer), pay(NEW, [NEW]), pay(NEW, [validator])], [[], [], [], []]);
+});
+
+test('an output address is no hazard if it was typed with a checksum', () => {
+  const terms = { publicKey: NEWCOMER.publicKey, serviceUrl: 'https://a.example.org:1', chains: ['0001'], signer };
+  const stake = messages.stake({ actorType: 'servicer', amount: 1n, output: NEW, ...terms });
+  const typed = (...typedAddresses: string[]) => codesOf(stake, stateOf({}, { typedAddresses }));
+  assert.deepEqual(typed(toBech32(NEW, 'poto')), []);
+  assert.deepEqual([typed(NEW), typed()], [['ADDRESS_UNKNOWN', 'OUTPUT_NOT_OWN'], ['OUTPUT_NOT_OWN']]);
+});
+
+test('a remedy asks for Bech32 only where that clears the hazard', () => {
+  const review = (to: string) =>
+    findHazards([messages.send({ from: signer, to, amount: 1n })], stateOf({}, { typedAddresses: [to] }));
+  for (const text of [NEW, `0x${NEW}`, 'dead'.padStart(40, '0'), 'db5783e932e6e610053b96488707701820bcaca5'])
+    assert.equal(/Bech32/.test(review(text)[0]!.remedy), review(toBech32(text.slice(-40), 'poto')).length === 0, text);
+});
+
 test('a message is reviewed wherever its signer decides on it', () => {
   const message = messages.setOwners({ owner: NEW, signer: messages.REFERENDUM_ADDRESS });
   const submission = messages.submitReferendum({ signer, title: 'T', messages: [message], maxDeposit: 1n });
@@ -57,7 +83,7 @@ test('a message is reviewed wherever its signer decides on it', () => {
   assert.deepEqual(codesOf(messages.executeReferendum({ signer, referendum: { id: 1n, messages: [message] } })), []);
 });
 
-test('a newcomer is a hazard exactly if the others lack a quorum, in this epoch or the next', () => {
+test('a newcomer is a hazard exactly if the others lack a quorum, in this epoch or the next', async () => {
   const stake = fc.bigInt(2n, 40n);
   const one = fc.record({
     own: stake,
@@ -66,7 +92,7 @@ test('a newcomer is a hazard exactly if the others lack a quorum, in this epoch 
     isAbsent: fc.boolean(),
   });
   const sets = fc.array(one, { minLength: 1, maxLength: VALIDATORS.length });
-  fc.assert(
+  await fc.assert(
     fc.property(sets, stake, fc.boolean(), (set, amount, isByStake) => {
       const actors = set.map(({ own, counted, bonded, isAbsent }, at) =>
         validatorOf(VALIDATORS[at]!.hex, {

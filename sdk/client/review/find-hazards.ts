@@ -1,5 +1,6 @@
 import type { Message } from '#chain/transactions/messages.ts';
 import { findRecipientHazards } from './addresses.ts';
+import { allowanceFor } from './allowance.ts';
 import { messagesDecidedBy } from './decided-messages.ts';
 import { findFailures } from './failures.ts';
 import { findGovernanceHazards } from './governance.ts';
@@ -26,5 +27,5 @@ const RULES = [
 export function findHazards(messages: readonly Message[], state: ReviewState = {}): Hazard[] {
   const decided = messages.flatMap(messagesDecidedBy);
   const hazards = RULES.flatMap((rule) => rule(decided, state));
-  return [...new Map(hazards.map((one) => [`${one.problem} ${one.address}`, one])).values()];
+  return [...new Map(hazards.map((one) => [`${one.problem} ${allowanceFor(one)}`, one])).values()];
 }

@@ -11,6 +11,8 @@ import { DAY_MS, findParamRisks } from './param-risks.ts';
 import type { Hazard, ReviewedChain, ReviewedGovernance, ReviewState } from './types.ts';
 
 const UNSTAKING = 'validator_unstaking_blocks';
+/** No state shows that an owner is the right one. */
+const ONLY_ALLOW = 'Only --allow, or `allow` in a program, clears this hazard';
 
 export function findGovernanceHazards(messages: readonly Message[], { chain }: ReviewState): Hazard[] {
   return [
@@ -29,10 +31,11 @@ function findOwnerChange(message: Message, chain: ReviewedChain | undefined): Ha
   const code = 'OWNER_CHANGE';
   if (owner === toHex(REFERENDUM_ADDRESS)) {
     const problem = `referenda would get ${gift}. If they never reach their quorum, nothing can be changed again`;
-    return [{ code, problem, remedy: 'Hold a poll first, to see whether enough stake votes' }];
+    const remedy = `${ONLY_ALLOW}. Hold a poll first, to see whether enough stake votes`;
+    return [{ code, problem, remedy, subject: 'referendum' }];
   }
   const problem = `the address would get ${gift}, and only it could give them back`;
-  return [{ code, problem, remedy: 'Have the new owner sign a transaction first', address: owner }];
+  return [{ code, problem, remedy: `${ONLY_ALLOW}. Check first that the new owner can sign`, address: owner }];
 }
 
 /** The changes of one referendum apply together, so only their result counts. The ledger refuses an invalid value. */
@@ -46,11 +49,12 @@ function findParamHazards(messages: readonly Message[], chain: ReviewedChain | u
   );
   const after = new Map([...before, ...changed]);
   const hazards = changed.flatMap(([name]) =>
-    findParamRisks(name, after, chain?.governance?.blockIntervalMs ?? Number.NaN),
+    findParamRisks(name, after, chain?.governance?.blockIntervalMs ?? Number.NaN, before),
   );
   if (chain?.governance?.hasOpenChannel && Number(after.get(UNSTAKING)) < Number(before.get(UNSTAKING))) {
     const problem = `other chains keep trusting this one's validators for part of the old ${UNSTAKING}. Validators that have withdrawn by then could forge IBC transfers without a penalty`;
-    hazards.push({ code: 'IBC_TRUST_BROKEN', problem, remedy: 'Keep the period while a channel is open' });
+    const subject = `${UNSTAKING}=${after.get(UNSTAKING)}`;
+    hazards.push({ code: 'IBC_TRUST_BROKEN', problem, remedy: 'Keep the period while a channel is open', subject });
   }
   return hazards;
 }
@@ -66,6 +70,7 @@ function findUnsupported(message: Message, governance: ReviewedGovernance | unde
       code: 'ACTIVATION_UNSUPPORTED',
       problem: `${lacking}, in less than a day`,
       remedy: 'Check the spelling, or upgrade the nodes first',
+      subject: message.type === 'utility.MessageUpgrade' ? `version-${message.version}` : message.name,
     },
   ];
 }

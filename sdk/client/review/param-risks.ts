@@ -3,20 +3,29 @@
 import { VALIDATOR_ALLOW_LIST, VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
 import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { IBC_PARAMS } from '#chain/state/params.ts';
+import { findPriceRisks } from './price-risks.ts';
 import type { Hazard } from './types.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
-/** The names of parameters, a test of the value and of its duration if it counts blocks, and what follows. */
-type Risk = readonly [names: RegExp, applies: (value: number, ms: number) => boolean, consequence: string];
+/** The safe values of a parameter. A limit in milliseconds is one of a period, which the parameter counts in blocks. */
+interface Limits {
+  readonly least?: number;
+  readonly most?: number;
+  readonly leastMs?: number;
+  readonly mostMs?: number;
+}
 
-const isZero = (value: number): boolean => value === 0;
-const below = (limit: number) => (value: number) => value < limit;
-const above = (limit: number) => (value: number) => value > limit;
-const shorterThan = (limitMs: number) => (_blocks: number, ms: number) => ms < limitMs;
-const longerThan = (limitMs: number) => (_blocks: number, ms: number) => ms > limitMs;
+/** The names of parameters, their safe values, and what follows from others. No value has two of these risks. */
+type Risk = readonly [names: RegExp, limits: Limits, consequence: string];
+
+const isZero: Limits = { least: 1 };
+const below = (least: number): Limits => ({ least });
+const above = (most: number): Limits => ({ most });
+const shorterThan = (leastMs: number): Limits => ({ leastMs });
+const longerThan = (mostMs: number): Limits => ({ mostMs });
 
 /** A parameter without a row is safe throughout its range, or is bound by a rule of param-rules.ts. */
 const RISKS: readonly Risk[] = [
@@ -41,7 +50,7 @@ const RISKS: readonly Risk[] = [
   ],
   [
     /^validator_max_evidence_age/,
-    (blocks, ms) => blocks < 100 || ms < HOUR_MS,
+    { least: 100, leastMs: HOUR_MS },
     'evidence of double-signing can come too late for a slash',
   ],
   [
@@ -66,7 +75,7 @@ const RISKS: readonly Risk[] = [
   [/^referendum_threshold$/, above(66), 'a third of the stake can block every referendum'],
   [
     /^(?:claim|proof)_window_close_offset$/,
-    (blocks, ms) => blocks < 10 || ms < MINUTE_MS,
+    { least: 10, leastMs: MINUTE_MS },
     'a restart or a few hostile proposers can cost an honest servicer its pay, or a fine',
   ],
   [/^(?:claims|reports)_per_block$/, below(20), 'honest claims and reports may find no room in their window'],
@@ -79,53 +88,82 @@ const RISKS: readonly Risk[] = [
 ];
 
 /** A risk in the values of several parameters. It is not found if one of them is missing. */
-type JointRisk = readonly [
-  names: readonly string[],
-  applies: (values: string[], intervalMs: number) => boolean,
-  consequence: string,
-];
+interface JointRisk {
+  readonly name: string;
+  readonly params: readonly string[];
+  applies(values: string[], intervalMs: number): boolean;
+  readonly consequence: string;
+  readonly remedy: string;
+}
 
 const JOINT_RISKS: readonly JointRisk[] = [
-  [
+  {
+    name: 'ibc-clients-expire',
     // A network has the parameters of IBC once it has turned that on.
-    ['validator_unstaking_blocks', [...IBC_PARAMS.keys()][0]!],
-    ([blocks], intervalMs) => Number(blocks) * intervalMs < 14 * DAY_MS,
-    "other chains' IBC clients soon expire, because unstaking takes less than two weeks",
-  ],
-  [
-    ['proof_missing_penalty', 'servicer_minimum_stake'],
-    ([penalty, stake]) => Number(penalty) > Number(stake),
-    'a stake of servicer_minimum_stake cannot pay proof_missing_penalty, so false claims may pay off',
-  ],
-  [
-    [VOTE_WEIGHT, VALIDATOR_ALLOW_LIST],
-    ([weight, list]) => weight === 'validator' && list === '',
-    'anyone can halt the chain with a few minimum stakes, because each validator has one vote and there is no allow list',
-  ],
+    params: ['validator_unstaking_blocks', [...IBC_PARAMS.keys()][0]!],
+    applies: ([blocks], intervalMs) => Number(blocks) * intervalMs < 14 * DAY_MS,
+    consequence: "other chains' IBC clients soon expire, because unstaking takes less than two weeks",
+    remedy: 'Choose at least 14 days',
+  },
+  {
+    name: 'penalty-above-stake',
+    params: ['proof_missing_penalty', 'servicer_minimum_stake'],
+    applies: ([penalty, stake]) => Number(penalty) > Number(stake),
+    consequence: 'a stake of servicer_minimum_stake cannot pay proof_missing_penalty, so false claims may pay off',
+    remedy: 'Keep the penalty within that stake',
+  },
+  {
+    name: 'cheap-votes',
+    params: [VOTE_WEIGHT, VALIDATOR_ALLOW_LIST],
+    applies: ([weight, list]) => weight === 'validator' && list === '',
+    consequence:
+      'anyone can halt the chain with a few minimum stakes, because each validator has one vote and there is no allow list',
+    remedy: `Set ${VOTE_WEIGHT} to stake, or list the validators in ${VALIDATOR_ALLOW_LIST}`,
+  },
 ];
+
+const UNITS: Readonly<Record<string, string>> = { upokt: ' uPOKT', percent: '%', blocks: ' blocks', bytes: ' bytes' };
 
 /**
  * The risks of one parameter's value.
  * @param params all that are known, with their new values
  * @param intervalMs the time between blocks under load. If it is unknown, NaN leaves periods unchecked
+ * @param before the values in force, if there is a chain
  */
-export function findParamRisks(name: string, params: ReadonlyMap<string, string>, intervalMs: number): Hazard[] {
-  if (PARAM_SPECS.get(name)?.isUnused !== false) return [];
-  const value = Number(params.get(name));
-  const alone = RISKS.filter(([names, applies]) => names.test(name) && applies(value, value * intervalMs));
-  const joint = JOINT_RISKS.filter(
-    ([names, applies]) =>
-      names.includes(name) &&
-      !IBC_PARAMS.has(name) &&
-      names.every((one) => params.has(one)) &&
-      applies(
-        names.map((one) => params.get(one)!),
-        intervalMs,
-      ),
-  );
-  return [...alone, ...joint].map(([, , consequence]) => ({
+export function findParamRisks(
+  name: string,
+  params: ReadonlyMap<string, string>,
+  intervalMs: number,
+  before: ReadonlyMap<string, string> = new Map(),
+): Hazard[] {
+  const spec = PARAM_SPECS.get(name);
+  if (spec?.isUnused !== false) return [];
+  const withValue = (one: string): string => `${one}=${params.get(one)}`;
+  const toHazard = (subject: string, consequence: string, remedy: string): Hazard => ({
     code: 'PARAM_RISK',
     problem: `with this ${name}, ${consequence}`,
-    remedy: 'Choose a value nearer to the default',
-  }));
+    remedy,
+    subject,
+  });
+  const alone = RISKS.flatMap(([names, limits, consequence]) => {
+    const broken = names.test(name) ? findBrokenLimit(Number(params.get(name)), limits, intervalMs) : null;
+    return broken === null ? [] : toHazard(withValue(name), consequence, `Choose ${broken}${UNITS[spec.unit] ?? ''}`);
+  });
+  const joint = JOINT_RISKS.flatMap((risk) => {
+    const named = risk.params.filter((one) => !IBC_PARAMS.has(one));
+    const values = risk.params.flatMap((one) => params.get(one) ?? []);
+    if (!named.includes(name) || values.length < risk.params.length || !risk.applies(values, intervalMs)) return [];
+    return toHazard([risk.name, ...named.map(withValue)].join(':'), risk.consequence, risk.remedy);
+  });
+  return [...alone, ...joint, ...findPriceRisks(name, params, before)];
+}
+
+/** Such as `at least 40`. Null for a safe value. */
+function findBrokenLimit(value: number, limits: Limits, intervalMs: number): string | null {
+  const { least = 0, most = Number.POSITIVE_INFINITY, leastMs = 0, mostMs = Number.POSITIVE_INFINITY } = limits;
+  const hasPeriods = !Number.isNaN(intervalMs);
+  const low = hasPeriods ? Math.max(least, Math.ceil(leastMs / intervalMs)) : least;
+  const high = hasPeriods ? Math.min(most, Math.floor(mostMs / intervalMs)) : most;
+  if (value < low) return `at least ${low}`;
+  return value > high ? `at most ${high}` : null;
 }

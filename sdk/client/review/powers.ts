@@ -50,9 +50,11 @@ export function findHaltHazards(
   if (epoch === undefined) return [];
   const share = (100n * powerOf(silent, epoch)) / powerOf(seats, epoch);
   const others = silent.length > unseen.length ? ' together with the absent validators' : '';
-  const problem = `validator ${unseen.map(([address]) => address).join(', ')} would have ${share}% of the votes${others}, so the chain halts unless a node with its key is in sync`;
-  const remedy = 'Start that node and send this through it, or stake less';
-  return [{ code: 'VALIDATOR_COULD_HALT', problem, remedy }];
+  const addresses = unseen.map(([address]) => address).sort();
+  const problem = `validator ${addresses.join(', ')} would have ${share}% of the votes${others}, so the chain halts unless a node with its key is in sync`;
+  const isNewStake = messages.flatMap(powerChangesOf).some(({ kind }) => kind === 'stake');
+  const remedy = `Start that node and send this through it${isNewStake && isWeightedByStake(chain) ? ', or stake less' : ''}`;
+  return [{ code: 'VALIDATOR_COULD_HALT', problem, remedy, subject: addresses.join(':') }];
 }
 
 /** A caution for each validator that gains stake, and then has a third of it. While it runs, that does no harm. */

@@ -10,14 +10,14 @@ export function findReferendumConflicts(messages: readonly Message[], { chain }:
     if (message.type !== 'utility.MessageReferendumExecute') return [];
     return findRivals(message.messages, chain?.referenda ?? []).flatMap(
       ({ rival: { id, status }, subject }): Hazard[] => {
-        const code = 'REFERENDUM_CONFLICT';
+        const named = { code: 'REFERENDUM_CONFLICT', subject: `referendum-${message.id}:${status}-${id}` } as const;
         if (id > message.id && status === 'executed') {
           const problem = `this would replace ${subject}, which the newer referendum ${id} has set`;
-          return [{ code, problem, remedy: `Let referendum ${message.id} expire` }];
+          return [{ ...named, problem, remedy: `Let referendum ${message.id} expire` }];
         }
         if (id >= message.id || status !== 'passed') return [];
         const problem = `the older referendum ${id} has passed and also sets ${subject}, so anyone could undo this one`;
-        return [{ code, problem, remedy: 'Execute that one first, as `referendum execute --older-first` does' }];
+        return [{ ...named, problem, remedy: 'Execute that one first, as `referendum execute --older-first` does' }];
       },
     );
   });

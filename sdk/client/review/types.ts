@@ -28,11 +28,16 @@ export interface Hazard {
   readonly remedy: string;
   /** If `problem` says "the address": that address, as it was typed or else in hex. */
   readonly address?: string;
+  /**
+   * What tells it from other hazards with its code, such as a parameter and its value. Default: `address`. A hazard with
+   * neither is about the transaction as a whole.
+   */
+  readonly subject?: string;
 }
 
 /** What only the signer knows. */
 export interface SignerKnowledge {
-  /** Addresses as a person wrote them. A message does not show whether they had a checksum. */
+  /** Addresses as a person wrote them, in hex or Bech32. A message does not show whether they had a checksum. */
   readonly typedAddresses?: readonly string[] | undefined;
   /** The hex addresses of the signer's other accounts. */
   readonly ownAddresses?: readonly string[] | undefined;

@@ -21,10 +21,10 @@ export function votingStakeOf(positions: readonly Delegation[]): bigint {
 export function findEmptyVotes(messages: readonly Message[], { chain }: ReviewState): Hazard[] {
   // A delegation counts for a vote that was cast before it, too.
   if (messages.flatMap(powerChangesOf).some((change) => change.kind === 'delegation' && change.to !== null)) return [];
-  return messages.filter(isDelegatorVote).flatMap(({ signer }): Hazard[] => {
+  return messages.filter(isDelegatorVote).flatMap(({ signer, id }): Hazard[] => {
     const positions = chain?.delegations.filter(({ delegator }) => delegator === toHex(signer)) ?? [];
     if (positions.length === 0 || votingStakeOf(positions) > 0n) return [];
     const problem = 'the vote would pay its fee and count for nothing, because undelegated tokens do not vote';
-    return [{ code: 'VOTE_WITHOUT_STAKE', problem, remedy: 'Delegate first' }];
+    return [{ code: 'VOTE_WITHOUT_STAKE', problem, remedy: 'Delegate first', subject: `referendum-${id}` }];
   });
 }

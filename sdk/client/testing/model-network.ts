@@ -4,13 +4,16 @@ import { PARAMS_HEADER } from '#api/routes/route.ts';
 import * as codes from '#chain/transactions/submission-codes.ts';
 import type { Random } from '#runtime/random.ts';
 import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
-import { healthJson, notFoundJson, transactionJson } from './scripted-node.ts';
+import { healthJson, notFoundJson, REVIEW_JSON, transactionJson } from './scripted-node.ts';
 
 const WRONG_NETWORK = 201;
 const MEMPOOL_FULL = 212;
 const WINDOW_BLOCKS = 1_000;
 const KEPT_BLOCKS = 4;
 const LAG_BLOCKS = 12;
+const STATE_SIZE = { bytes: 1, max_bytes: 9, byte_price: '0' };
+const VERSIONS = { protocol_version: 6, supported_version: 6, upgrade: null, upgrade_needed: null };
+const GOVERNANCE = { ...VERSIONS, features: [], parameters: [], state_size: STATE_SIZE, block_interval_ms: 500 };
 
 /** A node, or a current one behind a proxy that refuses or cuts a waiting submission. */
 export const BACKENDS = ['current', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
@@ -147,10 +150,12 @@ export class ModelNetwork {
       status: typeof Object(json).code === 'string' ? 404 : 200,
     });
     if (route === 'height') return reply({ height: to });
-    if (route === 'health')
-      return reply(healthJson({ network_id: this.id, state_size: { bytes: 1, max_bytes: 9, byte_price: '0' } }));
+    if (route === 'health') return reply(healthJson({ network_id: this.id, state_size: STATE_SIZE }));
     if (route === 'all_chain_params')
       return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
+    if (route in REVIEW_JSON) return reply(REVIEW_JSON[route]!);
+    if (route === 'governance') return reply({ ...GOVERNANCE, height: to });
+    if (route === 'dry_run') return reply({ code: 'DRY_RUN_UNSUPPORTED', message: '' });
     if (route === 'tx') return reply(this.#find(backend, body.hash) ?? notFoundJson(from, to));
     if (route === 'tx_hashes' || route === 'block_txs') return reply(this.#readBlocks(backend, route, body));
     const waits = route === 'broadcast_tx_commit';

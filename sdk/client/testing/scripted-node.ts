@@ -1,19 +1,33 @@
 import { atHeight, type Scripted, scriptedTransport } from '#api/client/testing/scripted-transport.ts';
 import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { addressToBech32 } from '../address.ts';
 import { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
 import { send } from '../transactions/messages.ts';
-import { signTransaction } from '../transactions/sign.ts';
+import { signReviewed } from '../transactions/sign.ts';
 
 export const signer = signerFromKey('01'.repeat(32));
-export const message = send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
+export const message = send({ from: signer.address, to: addressToBech32('02'.repeat(20)), amount: 1n });
 export const signUntil = (validUntilHeight: bigint) =>
-  signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight }, signer);
+  signReviewed({ message, nonce: 'n', networkId: 'test', validUntilHeight }, signer);
 
 /** JSON, or an error if it has a string `code`. `tip` is the height in the headers. Undefined drops the connection. */
 export type ScriptedJson = object | undefined;
 
 const ROUTE_NOT_FOUND = { code: 'ROUTE_NOT_FOUND', message: '' };
+
+/** What the review of a payment reads, on a chain without validators and delegations. By the last segment of the path. */
+export const REVIEW_JSON: Readonly<Record<string, object>> = {
+  validators: { validators: [], total_validators: 0, page: 1, total_pages: 0 },
+  delegations: { height: 7, delegations: [] },
+};
+
+/** A scripted node that serves the review by itself, and has these parameters. */
+export function payingNode(respond: Parameters<typeof scriptedNode>[0], params: Record<string, string> = {}): Client {
+  const list = Object.entries(params).map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
+  const reads: Record<string, object> = { ...REVIEW_JSON, all_chain_params: list };
+  return scriptedNode((path, body) => reads[path.split('/').at(-1)!] ?? respond(path, body));
+}
 
 /** A client whose transport gives scripted responses, as a proxy without the route that waits for commits. */
 export function scriptedNode(respond: (path: string, body: Record<string, unknown>) => ScriptedJson): Client {

@@ -4,6 +4,7 @@ import {
   healthJson,
   message,
   notFoundJson,
+  payingNode,
   scriptedNode,
   signer,
   signUntil,
@@ -70,7 +71,7 @@ it('a node that is too old to report a time or payments gives an error, not a tr
 it('a stored transaction is submitted until it expires, whatever a node refuses', async () => {
   const sent: unknown[] = [];
   const heights = [7, 12, 20];
-  const client = scriptedNode((path, body) => {
+  const client = payingNode((path, body) => {
     if (path === '/v1/health') return healthJson();
     if (path === '/v1/query/height') return { height: 7 };
     if (path === '/v1/query/tx') return notFoundJson(8, heights.shift()!);

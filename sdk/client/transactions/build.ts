@@ -1,5 +1,5 @@
-import { looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
-import { fromHex } from '#chain/encoding/hex.ts';
+import { HEX_ADDRESS, looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { fromHex, normalizeHex } from '#chain/encoding/hex.ts';
 import { carriedBy, checkMessage, decodeMessage, encodeMessage, payeesOf } from '#chain/transactions/message-codecs.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { checkPayee } from '#chain/transactions/payees.ts';
@@ -22,21 +22,32 @@ type WithoutSigner<M> = M extends { readonly signer: Uint8Array } ? Omit<M, 'sig
 /** @throws ADDRESS_INVALID */
 export type ReadAddress = (address: Hex) => Uint8Array;
 
-/** A message holds only bytes, and its builder knows no node. These are the Bech32 addresses that it was built from. */
-const bech32Sources = new WeakMap<Message, readonly string[]>();
+/** A message holds only bytes, and its builder knows no node. These are the texts of its addresses. */
+const addressTexts = new WeakMap<Message, readonly string[]>();
 
 /** Makes a message from a builder's fields, and returns it as a node will decode it. */
 export function build(fields: Prefixed, make: (address: ReadAddress) => Message): Message {
-  const sources: string[] = [];
+  const texts: string[] = [];
   const made = make((address) => {
-    if (typeof address === 'string' && looksLikeBech32(address)) sources.push(address);
+    if (typeof address === 'string') texts.push(address);
     return fromHex(addressToHex(address, fields.addressPrefix));
   });
   const message = checked(made);
   for (const payee of payeesOf(message)) checkPayee(payee);
-  sources.push(...carriedBy(made).flatMap((inner) => bech32Sources.get(inner) ?? []));
-  if (sources.length > 0) bech32Sources.set(message, sources);
+  addressTexts.set(message, [...texts, ...hexTextsOf(made), ...carriedBy(made).flatMap(addressTextsOf)]);
   return message;
+}
+
+/** The addresses of a message as its builder got them. A copy of the message has only those of its inner messages. */
+export function addressTextsOf(message: Message): readonly string[] {
+  return addressTexts.get(message) ?? carriedBy(message).flatMap(addressTextsOf);
+}
+
+/** These two fields are text, which can be an address in hex. */
+function hexTextsOf(message: Message): string[] {
+  const isParam = message.type === 'utility.MessageChangeParameter';
+  const text = isParam ? message.value : message.type === 'utility.MessageTransfer' ? message.receiver : '';
+  return HEX_ADDRESS.test(normalizeHex(text)) ? [text] : [];
 }
 
 /** Like `build`, and adds the field `signer`. */
@@ -46,7 +57,7 @@ export function buildSigned(fields: Signed, make: (address: ReadAddress) => With
 
 /** Refuses a message that was built from addresses of another network than the node's. @throws ADDRESS_INVALID */
 export async function checkPrefixes(message: Message, fetchPrefix: () => Promise<string>): Promise<void> {
-  for (const address of bech32Sources.get(message) ?? []) normalizeAddress(address, await fetchPrefix());
+  for (const address of addressTextsOf(message).filter(looksLikeBech32)) normalizeAddress(address, await fetchPrefix());
 }
 
 function checked(message: Message): Message {

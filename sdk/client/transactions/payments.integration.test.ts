@@ -7,11 +7,11 @@ import type { Transport } from '#api/client/transport.ts';
 import { type CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { seededRandom } from '#runtime/random.ts';
 import { Client, type ClientOptions, type SendOptions } from '../client.ts';
+import { signTransaction } from '../signing/offline.ts';
 import { BACKENDS, FAULTS, ModelNetwork } from '../testing/model-network.ts';
 import { message, signer } from '../testing/scripted-node.ts';
 import { changeParameter } from './messages.ts';
 import type { StoredTransaction } from './pending.ts';
-import { signTransaction } from './sign.ts';
 // Loaded now, because virtual time would pass while the client loads them.
 import '../queries/api.ts';
 import './send.ts';
@@ -19,6 +19,8 @@ import './send.ts';
 const SEEDS = Number(process.env.SEEDS ?? 30);
 const TICK_MS = 100;
 const BLOCK_MS = 500;
+/** What a client reads before its first payment, and again every few seconds. */
+const READS = ['health', 'all_chain_params', 'validators', 'delegations'];
 const COMMIT = 'broadcast_tx_commit';
 /** The model verifies no signature. */
 const key = { publicKey: signer.publicKey, sign: () => new Uint8Array(64) };
@@ -197,12 +199,12 @@ test('concurrent first calls share their reads, and each later payment is one re
   const { connect, requestsOf } = setUp(context);
   const client = connect(['current']);
   const send = () => client.send(key, message);
-  assert.deepEqual(await requestsOf(send(), send(), send()), ['health', 'all_chain_params', COMMIT, COMMIT, COMMIT]);
+  assert.deepEqual(await requestsOf(send(), send(), send()), [...READS, COMMIT, COMMIT, COMMIT]);
   assert.deepEqual(await requestsOf(send(), payOnce(client, {}), client.networkId()), [COMMIT, COMMIT]);
   const change = changeParameter({ signer: signer.address, name: 'message_send_fee', value: '1' });
   for (const outdate of [() => sleep(5_000, undefined), () => client.send(key, change, { maxFee: 99n })]) {
     await requestsOf(outdate());
-    assert.deepEqual(await requestsOf(send()), ['health', 'all_chain_params', COMMIT]);
+    assert.deepEqual(await requestsOf(send()), [...READS, COMMIT]);
   }
 });
 

@@ -1,25 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '../client.ts';
-import { healthJson, message, notFoundJson, scriptedNode, signer } from '../testing/scripted-node.ts';
+import { signTransaction } from '../signing/offline.ts';
+import { healthJson, message, notFoundJson, payingNode, signer } from '../testing/scripted-node.ts';
 import { batch, groupAddress, ibcTransfer, propose, validatorProfile } from './messages.ts';
-import type { PrepareOptions } from './prepare.ts';
-import { signTransaction } from './sign.ts';
+import { type PrepareOptions, prepareTransaction } from './prepare.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
 
 /** A node that commits three blocks between requests for its height. A price of growth means protocol version 4. */
 function nodeWith(fee: number, bytePrice: number | null, submissions: object[] = []): Client {
   const size = bytePrice === null ? {} : { state_size: { bytes: 1, max_bytes: 2, byte_price: String(bytePrice) } };
   let height = 0;
-  return scriptedNode((path) => {
-    if (path === '/v1/health') return healthJson(size);
-    if (path === '/v1/query/height' || path === '/v1/query/tx') height += 3;
-    if (path === '/v1/query/height') return { height };
-    if (path === '/v1/query/all_chain_params')
-      return [{ parameter_name: 'message_send_fee', parameter_value: `${fee}` }];
-    if (path === '/v1/query/tx') return notFoundJson(1, height);
-    return { hash: '', ...submissions.shift() };
-  });
+  return payingNode(
+    (path) => {
+      if (path === '/v1/health') return healthJson(size);
+      if (path === '/v1/query/height' || path === '/v1/query/tx') height += 3;
+      if (path === '/v1/query/height') return { height };
+      if (path === '/v1/query/tx') return notFoundJson(1, height);
+      return { hash: '', ...submissions.shift() };
+    },
+    { message_send_fee: `${fee}` },
+  );
 }
 
 const prepare = (node: Client, options: PrepareOptions = {}) =>
@@ -37,7 +38,7 @@ test('the default maximum fee is twice the cost, with growth, and is set only on
 test("a batch's maximum fee covers the fee and growth of each message", async () => {
   const profile = validatorProfile({ signer: signer.address, name: '', commission: 0 });
   const three = batch({ signer: signer.address, messages: [message, message, profile] });
-  const { maxFee } = await nodeWith(10_000, 40).prepare(three, { networkId: 'test' });
+  const { maxFee } = await prepareTransaction(nodeWith(10_000, 40), three, { networkId: 'test' });
   assert.equal(maxFee, 2n * (20_000n + (2n * 256n + 4_096n + 1_024n) * 40n));
 });
 
@@ -105,14 +106,14 @@ test('a mnemonic is refused as a memo, however it is written, and the error does
 test('signing refuses a height only where it would choose the prices', async () => {
   const node = nodeWith(1, 0);
   const at = (height: number, maxFee?: bigint) => ({ height, maxFee, networkId: 'test' });
-  assert.equal((await prepare(node, at(0))).maxFee, (await prepare(node)).maxFee);
+  await assert.rejects(prepare(node, at(0)), { code: 'ARGUMENT_INVALID' });
   await node.sign(signer, message, at(3, 9n));
   await assert.rejects(node.sign(signer, message, at(3)), { code: 'ARGUMENT_INVALID' });
 });
 
 test("the default lifetime fits the network's window, and gives a person minutes to sign", async () => {
   const lifetimes = (timing: object) => {
-    const node = scriptedNode((path) => (path === '/v1/health' ? healthJson(timing) : { height: 1 }));
+    const node = payingNode((path) => (path === '/v1/health' ? healthJson(timing) : { height: 1 }));
     const choices = [{}, { signsLater: true }, { validForBlocks: 7_000 }];
     return Promise.all(choices.map(async (options) => (await prepare(node, options)).validUntilHeight - 1n));
   };

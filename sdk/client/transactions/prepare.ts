@@ -102,7 +102,7 @@ function checkOptions(message: Message, { validForBlocks, memo = '', maxFee }: P
   );
 }
 
-/** It spares the holder a useless prompt. A busy node omits its version, and then decides at the submission. */
+/** It spares the holder a useless prompt. A node that omits its version decides at the submission. */
 async function requireSignedText(node: QueryClient, options: RequestOptions): Promise<void> {
   const { protocol_version: version } = await node.call(getHealth, undefined, options);
   if (version === undefined || hasRule(version, 'signedText')) return;

@@ -1,5 +1,6 @@
 import type { CallOptions, RequestOptions } from '#api/client/connection.ts';
 import { getHealth } from '#api/routes/node.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 import { type ReadinessOptions, waitUntilReady } from './readiness.ts';
@@ -10,6 +11,9 @@ const HEIGHT_AGE_MS = 2_000;
 /** Of the health and the parameters. The default maximum fee allows the cost to double meanwhile. */
 const TERMS_AGE_MS = 5_000;
 
+/** One for each account that pays, and for each group that is paid. */
+const MAX_READS = 1_000;
+
 const chains = new WeakMap<QueryClient, RecentChain>();
 
 /** What a client has recently read about the chain, so that signing usually needs no request. */
@@ -19,6 +23,7 @@ export class RecentChain {
   readonly #height = new SharedRead<bigint>();
   readonly #health = new SharedRead<Health>();
   readonly #params = new SharedRead<ReadonlyMap<string, string>>();
+  readonly #reads = new BoundedMap<string, SharedRead<unknown>>(MAX_READS);
   #signedNetwork: string | undefined;
   #paramsHeight: number | undefined;
   #resets = 0;
@@ -58,10 +63,23 @@ export class RecentChain {
     return this.#params.get(this.#maxAgeMs(), options, () => this.#node.params(urgent(options)));
   }
 
-  /** Call it when the health or the parameters may be out of date. Reading them again also renews the height. */
+  /** Any other value, which is kept as long as the parameters. Calls with the same key must read the same thing. */
+  read<T>(key: string, options: RequestOptions, read: (options: CallOptions) => Promise<T>): Promise<T> {
+    const maxAgeMs = this.#maxAgeMs();
+    if (!this.#reads.has(key)) this.#reads.set(key, new SharedRead());
+    return (this.#reads.get(key) as SharedRead<T>).get(maxAgeMs, options, () => read(urgent(options)));
+  }
+
+  /** Call it when the values of `read` may be out of date. */
+  forgetReads(): void {
+    this.#reads.clear();
+  }
+
+  /** Call it when anything may be out of date. Reading the health again also renews the height. */
   forget(): void {
     this.#health.forget();
     this.#params.forget();
+    this.forgetReads();
   }
 
   /** Nothing is reused unless a recent response has shown that the client is still on the same chain. */
@@ -72,9 +90,14 @@ export class RecentChain {
     return heightAgeMs < HEIGHT_AGE_MS ? TERMS_AGE_MS : 0;
   }
 
-  async #readNetworkId({ signal, timeoutMs, retries }: RequestOptions): Promise<string> {
-    return (await this.#node.call(getHealth, undefined, { signal, timeoutMs, retries })).network_id;
+  async #readNetworkId(options: RequestOptions): Promise<string> {
+    return (await this.#node.call(getHealth, undefined, requestOptionsOf(options))).network_id;
   }
+}
+
+/** Without the other options of a call, which a query would take for its own. */
+export function requestOptionsOf({ signal, timeoutMs, retries }: RequestOptions): RequestOptions {
+  return { signal, timeoutMs, retries };
 }
 
 /** For a read that may come after a transaction's last valid height is fixed. */

@@ -10,22 +10,27 @@ import { toJsonHeight } from '../queries/options.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import type { Signer } from '../signer.ts';
+import { isPayment } from '../signing/screen-payment.ts';
 import { awaitCommit, checkSucceeded } from './await-commit.ts';
 import { commitTransaction } from './broadcast.ts';
-import { checkPrefixes } from './build.ts';
 import type { CommitOptions, StoredTransaction } from './pending.ts';
 import { type PrepareOptions, prepareTransaction } from './prepare.ts';
 import { RecentChain } from './recent-chain.ts';
-import { decodeTransaction, type SignedTransaction, signTransaction } from './sign.ts';
+import { decodeTransaction, type SignedTransaction, signReviewed } from './sign.ts';
 
 /** The whole way of a transaction. Client loads this file on first use, and finds the single steps here too. */
 
+export { refuseUnspendable } from '../signing/offline.ts';
+export { reviewForPreparing, reviewForSigning } from '../signing/online.ts';
 export { awaitCommit, awaitHash } from './await-commit.ts';
 export { broadcastTransaction } from './broadcast.ts';
 export { checkPrefixes } from './build.ts';
 export { dryRunTransaction } from './dry-run.ts';
 export { feeOf, fetchNetworkId, prepareTransaction } from './prepare.ts';
 export { waitUntilReady } from './readiness.ts';
+
+/** Throws if the message must not be signed. A caller that has planned its own messages passes none. */
+type Review = () => Promise<void>;
 
 /** For each client, the transactions between their signing and the end of their first submission. */
 const submitting = new WeakMap<QueryClient, Slots>();
@@ -36,11 +41,15 @@ export function sendTransaction(
   message: Message,
   signer: Signer,
   options: PrepareOptions & CommitOptions,
+  review?: Review,
 ): Promise<CommittedTransaction> {
   // For each request in flight, the next transaction is being signed.
   const { requests, waits } = node.capacity;
   if (!submitting.has(node)) submitting.set(node, new Slots(waits + 2 * requests, node.limits.timeoutMs));
-  return submitting.get(node)!.run((release) => signAndCommit(node, message, signer, options, release), options.signal);
+  return submitting.get(node)!.run(async (release) => {
+    await review?.();
+    return signAndCommit(node, message, signer, options, release);
+  }, options.signal);
 }
 
 /** Invariant: it signs once. A node that refuses a transaction has its signature, and could still get it committed. */
@@ -100,7 +109,6 @@ async function prepareFromRecent(
   signer: Signer,
   options: PrepareOptions,
 ): Promise<UnsignedTransaction> {
-  await checkPrefixes(message, () => node.addressPrefix(options));
   return prepareTransaction(
     node,
     message,
@@ -115,10 +123,10 @@ async function signFor(
   signer: Signer,
   options: PrepareOptions,
 ): Promise<SignedTransaction> {
-  return signTransaction(transaction, signer, transaction.signsText ? await node.notation(options) : undefined);
+  return signReviewed(transaction, signer, transaction.signsText ? await node.notation(options) : undefined);
 }
 
-/** The next transaction reads the chain again if this one fails, or may have changed the parameters. */
+/** The next transaction reads the chain again if this one fails, or may have changed what the client has read. */
 async function forgetIfOutdated<T>(node: QueryClient, message: Message, commit: Promise<T>): Promise<T> {
   let isOutdated = true;
   try {
@@ -127,6 +135,7 @@ async function forgetIfOutdated<T>(node: QueryClient, message: Message, commit: 
     return committed;
   } finally {
     if (isOutdated) RecentChain.of(node).forget();
+    else if (!isPayment(message)) RecentChain.of(node).forgetReads();
   }
 }
 

@@ -22,11 +22,10 @@ export function signerAddress({ message }: Pick<chain.UnsignedTransaction, 'mess
 }
 
 /**
- * Signs a transaction. It needs no network. The result has its `hash` and `bytes`. With `signsText`, the signer gets
- * the transaction's text, which needs the network's `notation`.
+ * `signTransaction` for a caller that has made its own review.
  * @throws TX_WRONG_KEY, TX_*, and what the signer throws
  */
-export async function signTransaction(
+export async function signReviewed(
   transaction: chain.UnsignedTransaction,
   signer: Signer,
   notation?: Notation,

@@ -7,6 +7,7 @@ import {
   healthJson,
   message,
   notFoundJson,
+  payingNode,
   type ScriptedJson,
   scriptedNode,
   signer,
@@ -29,7 +30,7 @@ async function nodeWith(context: TestContext, state: (healthy: { sync: object })
 
 /** A ready node at height 7 that gives these responses to submissions, and records what it is sent. */
 function acceptingNode(submissions: ScriptedJson[], transaction: ScriptedJson, sent: unknown[] = []): Client {
-  return scriptedNode((path, body) => {
+  return payingNode((path, body) => {
     if (path === '/v1/health') return healthJson();
     if (path === '/v1/query/height') return { height: 7 };
     if (path === '/v1/query/tx') return transaction;

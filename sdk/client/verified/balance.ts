@@ -1,4 +1,5 @@
 import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { refusePool } from '#api/refuse-pool.ts';
 import { proveAccount } from '#api/routes/proofs.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import type { Proven, StateProof, Trust } from '#chain/proofs/state-proof.ts';
@@ -30,7 +31,9 @@ export async function fetchVerifiedBalance(
   return toBalance(await fetchProven(node, accountOf(address), trust, options));
 }
 
+/** The node is not trusted to refuse a pool, whose absence from the accounts it could prove. */
 function accountOf(address: string): Subject {
+  refusePool(address);
   return { route: proveAccount, request: { address }, tree: 'account', key: fromHex(address) };
 }
 

@@ -41,14 +41,14 @@ export async function fetchProven(
   const wanted = atHeight(options).height;
   const minHeight = toJsonHeight('minHeight', options.minHeight ?? 0);
   const lowest = Math.max(minHeight, trust.kind === 'header' ? Number(trust.trusted.header.height) : 0);
-  const isInsufficient = (result: unknown): boolean => wanted === 0 && Object(result).height < lowest;
+  const isInsufficient = (result: unknown): boolean => wanted === undefined && Object(result).height < lowest;
   const json = await node.requestJson(subject.route.path, { ...subject.request, height: wanted }, ANY_JSON, {
     ...options,
     isInsufficient,
   });
   const proven = await verifyProofOf(node, parseProofResponse(json), subject, trust, options);
   const { height } = proven.header.header;
-  if (height >= minHeight && (wanted === 0 || height === BigInt(wanted))) return proven;
+  if (height >= minHeight && (wanted === undefined || height === BigInt(wanted))) return proven;
   const expected = height < minHeight ? `${minHeight} or later` : wanted;
   const message = `${node.url} proved the state at height ${height}, not ${expected}. Retry, or use another node.`;
   throw new CodedError('PROOF_STALE', message, { height });

@@ -23,7 +23,7 @@ const EXAMPLES: Readonly<Record<string, (workspace: string, network: LocalNetwor
   },
 
   async 'pay.py'(workspace) {
-    const { followHttpGuide } = await importFrom<typeof HttpGuide>(workspace, 'dist/test/api-contract/http-guide.js');
+    const { followHttpGuide } = await importFrom<typeof HttpGuide>(workspace, 'dist/test/contracts/api/http-guide.js');
     await followHttpGuide(workspace, workspace);
   },
 

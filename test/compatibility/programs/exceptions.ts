@@ -12,89 +12,137 @@ interface RemovedNames {
   readonly step: string;
 }
 
-const UNIT = 'write `1000upokt` for `1000`';
-const BECH32 = "Give a new account's address in Bech32";
-const HAZARD = 'name the hazard with `--allow`, such as';
-const FIELD_NAMES = 'Remove the ignored lists of field names';
-const AWAIT_COMMIT = {
-  suite: 'sdk/client/transactions/await-commit.test.ts',
-  step: 'fallbacks for earlier nodes are gone',
-};
-const MOCK = { file: 'sdk/client/testing/scripted-node.ts', step: 'must send every field that 1.0.0 sends' };
-/** The Bech32 form of the hex address that repeats this byte. */
-const repeated = (byte: string): string => `'${addressToBech32(byte.repeat(20))}'`;
+const BECH32 = 'Write a new recipient in Bech32';
+const ALLOW = "pass the error's `data.allow` as the option `allow`";
+const MOCK = "must also serve the review's queries";
+const NO_ZERO = 'leave out a `height`, `to_height` or `session_height` of 0';
+const MAY_DROP = 'Pass `{ mayDrop: true }`';
+const ABANDONED = 'Catch `MESSAGES_ABANDONED` from';
+const EMPTY_REPLY = 'A reply of `null` or `undefined`';
+const WAITS = 'now wait for the restart';
+const CATCH = ".catch((error: { code?: string }) => { if (error.code !== 'MESSAGES_ABANDONED') throw error; })";
+const ACTORS = 'test/contracts/actors';
+const CLIENT_TEST = 'sdk/client/client.test.ts';
+const PAYMENTS_TEST = 'sdk/client/transactions/payments.integration.test.ts';
+const [SCRIPTED_NODE, MODEL_NETWORK] = ['sdk/client/testing/scripted-node.ts', 'sdk/client/testing/model-network.ts'];
+const SHOP = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
+
+/** The answers that a mock adds, by the last segment of the path. */
+const REVIEW_ANSWERS = JSON.stringify({
+  validators: { validators: [], total_validators: 0, page: 1, total_pages: 0 },
+  validator: { code: 'ACTOR_NOT_FOUND', message: '' },
+  dry_run: { code: 'DRY_RUN_UNSUPPORTED', message: '' },
+  delegations: { height: 7, delegations: [] },
+});
 
 /** The changelog's steps, applied to the release's recipes, examples and tests, which must then pass. */
 export const EDITS: readonly Edit[] = [
-  { file: 'examples/README.md', from: '"$ALICE" 1000000 ', to: '"$ALICE" 1000000upokt ', step: UNIT },
-  { file: 'examples/README.md', from: '--field address', to: '--field bech32', step: BECH32 },
+  { file: 'examples/README.md', from: `BOB=${SHOP}`, to: `BOB=${addressToBech32(SHOP)}`, step: BECH32 },
+  { file: SCRIPTED_NODE, from: "'02'.repeat(20)", to: `'${addressToBech32('02'.repeat(20))}'`, step: BECH32 },
   {
-    file: 'test/manual/keys.ts',
-    from: "'potoroo keys create --unencrypted --field address'",
-    to: "'potoroo keys create --unencrypted --field bech32'",
+    file: SCRIPTED_NODE,
+    from: 'const json = respond(',
+    to: `const route = url.pathname.split('/').at(-1)!;
+    const answers = { ...${REVIEW_ANSWERS}, ...(!String(respond).includes(route) && { all_chain_params: [] }) };
+    const json = (body?.validator ? undefined : Object(answers)[route]) ?? respond(`,
+    step: MOCK,
+  },
+  {
+    file: MODEL_NETWORK,
+    from: "if (route === 'height')",
+    to: `const answer = Object(${REVIEW_ANSWERS})[route];
+    if (answer) return reply(answer);
+    if (route === 'height')`,
+    step: MOCK,
+  },
+  { file: CLIENT_TEST, from: 'value: String(height)', to: 'value: String(height ?? 0)', step: NO_ZERO },
+  {
+    file: CLIENT_TEST,
+    from: "to: other, amount: 1n });\n  const client = clientOf('main')",
+    to: "to: signer, amount: 1n });\n  const client = clientOf('main')",
     step: BECH32,
   },
-  { file: 'test/manual/keys.ts', from: 'TO: to }', to: `TO: ${repeated('a3')} }`, step: BECH32 },
-  { file: 'test/manual/holders.ts', from: "'ab'.repeat(20)", to: repeated('ab'), step: BECH32 },
   {
-    file: 'test/manual/holders.ts',
-    from: 'referendum --dry-run',
-    to: 'referendum --dry-run --allow OWNER_CHANGE',
-    step: HAZARD,
+    file: CLIENT_TEST,
+    from: 'signTransaction(copy(transaction), key)',
+    to: "signTransaction(copy(transaction), key, undefined, { allow: ['OWNER_CHANGE', 'ADDRESS_UNSPENDABLE'] })",
+    step: ALLOW,
   },
-  { file: 'test/manual/holders.ts', from: '"$VALIDATOR" 1\n', to: '"$VALIDATOR" 1upokt\n', step: UNIT },
   {
-    file: 'test/manual/holders.ts',
-    from: 'account send bob "$VALIDATOR"',
-    to: 'account send --allow ADDRESS_OF_VALIDATOR bob "$VALIDATOR"',
-    step: HAZARD,
+    file: CLIENT_TEST,
+    from: 'signTransaction(transaction, key)',
+    to: "signTransaction(transaction, key, undefined, { allow: ['ADDRESS_UNSPENDABLE'] })",
+    step: ALLOW,
   },
-  { file: 'test/manual/sentries.ts', from: ' 20000000000 ', to: ' 20000000000upokt ', step: UNIT },
   {
-    file: 'test/manual/sentries.ts',
-    from: '"$VALIDATOR" 1 ',
-    to: '"$VALIDATOR" 1upokt --allow ADDRESS_UNKNOWN ',
-    step: UNIT,
+    file: CLIENT_TEST,
+    from: ": { tip, code: 'ACTOR_NOT_FOUND'",
+    to: ": path === '/v1/query/height' ? { tip, height: tip } : { tip, code: 'ACTOR_NOT_FOUND'",
+    step: MOCK,
   },
-  { ...MOCK, from: 'reasons: [],', to: "reasons: [], block_time: '', network_id: 'test', address_prefix: 'poto'," },
   {
-    ...MOCK,
-    from: '...parties,',
-    to: "...parties, timestamp_ms: 0, payments: resultCode ? [] : [{ from: 'ab', to: 'cd', amount: txMsg.message.amount, denom: 'upokt' }],",
+    file: 'sdk/client/transactions/prepare.test.ts',
+    from: 'prepare(node, at(0))',
+    to: 'prepare(node, {})',
+    step: 'A method of the client that takes no height',
   },
+  {
+    file: 'test/support/networks/test-network.ts',
+    from: 'setConfig(network.home(number), PATIENT);',
+    to: `setConfig(network.home(number), PATIENT);
+      const accept = 'signer accept --sole-signer --unsigned-from 1 --home'.split(' ');
+      if (number <= local.validators) await (await import('../command.ts')).potorooOrThrow(...accept, network.node(number).home);`,
+    step: 'run `potoroo signer accept --sole-signer --unsigned-from 1`',
+  },
+  {
+    file: 'test/scenarios/node/extensions/node.ts',
+    from: "{ memo: 'customer' }",
+    to: "{ memo: 'customer', allow: ['ADDRESS_UNKNOWN', 'TX_REFUSED'] }",
+    step: ALLOW,
+  },
+  ...[
+    ['schedules/participant.ts', '}`, job)\n        :', '}`, job, { mayDrop: true })\n        :', MAY_DROP],
+    ['schedules/participant.ts', '}`, job);', '}`, job, { mayDrop: true });', MAY_DROP],
+    ['pools/client.ts', "tell('run', job, { key })", "tell('run', job, { key, mayDrop: true })", MAY_DROP],
+    ['kills/actor.ts', 'parcelOf(incarnation, told))', 'parcelOf(incarnation, told), { mayDrop: true })', MAY_DROP],
+    ['kills/run.ts', 'system.stop()', `system.stop()${CATCH}`, ABANDONED],
+    ['calls/fixture.ts', 'system.stop()', `system.stop()${CATCH}`, ABANDONED],
+    ['schedules/run.ts', ', system.stop())', `, system.stop()${CATCH})`, ABANDONED],
+    ['schedules/run.ts', '(step.actor)', `(step.actor)${CATCH}`, ABANDONED],
+    ['calls/values.ts', '[true, {}]', '[true, undefined]', EMPTY_REPLY],
+    ['calls/blame.ts', "[peer.tell('hang', {}), peer.tell('take', {})]", "[peer.tell('hang', {})]", WAITS],
+    ['calls/blame.ts', "at a crash', losses.length, 2", "at a crash', losses.length, 1", WAITS],
+    ['calls/blame.ts', "'DEAD_LETTER' : {}", "'DEAD_LETTER' : undefined", EMPTY_REPLY],
+    [
+      'calls/blame.ts',
+      'crashes.filter(',
+      'crashes.slice(Number(/^(bytes|moved)/.test(family))).filter(',
+      'Allow for a third crash',
+    ],
+    [
+      'pools/model.ts',
+      "aborts === 'at once' && from === 'main'",
+      "!aborts && from === 'main'",
+      'may have begun by then',
+    ],
+  ].map(([file, from, to, step]) => ({ file: `${ACTORS}/${file}`, from: from!, to: to!, step: step! })),
 ];
 
 /** The release's tests that must fail, because they assert the very behaviour that was changed. */
 export const EXCEPTIONS: readonly Exception[] = [
-  { suite: 'types', test: 'runtime/library/supervise.test.ts', error: /\((39|4[0-4]),/, step: FIELD_NAMES },
   {
-    suite: 'runtime/library/supervise.test.ts',
-    test: 'a protocol keeps the field names that a program lists',
-    error: /actual: \[ undefined, undefined, undefined/,
-    step: FIELD_NAMES,
+    suite: PAYMENTS_TEST,
+    test: 'concurrent first calls share their reads, and each later payment is one request',
+    error: /\+ +'validators',\n\+ +'delegations',\n/,
+    step: MOCK,
   },
   {
-    ...AWAIT_COMMIT,
-    test: 'is searched for in the blocks themselves if the nodes do not say what they searched',
-    error: /outcome of transaction ab is unknown/,
-  },
-  {
-    ...AWAIT_COMMIT,
-    test: 'a wait ends although blocks keep coming, if a node lacks the index of a block that has the transaction',
-    error: /outcome of transaction ab is unknown/,
+    suite: CLIENT_TEST,
+    test: 'follow the cursor of a history, and never end it early without an error',
+    error: /Missing expected rejection/,
+    step: 'ends at a page without `next_cursor`',
   },
 ];
 
 /** The commands, options, codes, metrics, keys and fields of the release that no longer exist. */
-export const REMOVED_NAMES: readonly RemovedNames[] = [
-  {
-    file: 'docs/reference/errors.md',
-    names: ['NETWORK_UNKNOWN', 'NODE_FAILED'],
-    step: 'and `NODE_FAILED` no longer exist',
-  },
-  {
-    file: 'docs/reference/metrics.md',
-    names: ['potoroo_signer_remote_outdated gauge'],
-    step: 'Remove the metric `potoroo_signer_remote_outdated`',
-  },
-];
+export const REMOVED_NAMES: readonly RemovedNames[] = [];

@@ -6,7 +6,7 @@ export function importFrom<Module>(checkout: string, path: string): Promise<Modu
   return import(pathToFileURL(join(checkout, path)).href);
 }
 
-/** The file that a program gets for a name such as `potoroo/client`, if that checkout is its package. */
+/** The file that a program gets for a name such as `potoroo/client` or `#config/load.ts`, if that checkout is its package. */
 export function resolveLibrary(checkout: string, name: string): string {
   return createRequire(join(checkout, 'package.json')).resolve(name);
 }

@@ -14,6 +14,7 @@ const sources = redirectExports(
     ['sdk/more.ts', 'export function vote() {}'],
     ['sdk/class.test.ts', IMPORT],
     ['sdk/fixture.ts', IMPORT],
+    ['cli/fixture.ts', "import { Client } from '#sdk/class.ts';"],
   ]),
 );
 
@@ -33,5 +34,6 @@ test('an unchanged test gets public names from the package, also through an inte
 
 test('other code keeps the released modules', () => {
   assert.equal(sources.get('sdk/fixture.ts'), "import { Client } from './class.released.ts';");
+  assert.equal(sources.get('cli/fixture.ts'), "import { Client } from '#sdk/class.released.ts';");
   assert.equal(sources.get('sdk/class.released.ts'), 'export class Client {}');
 });

@@ -18,9 +18,10 @@ export const LIBRARIES: Readonly<Record<string, string>> = {
 const TEST_CODE = /\.test\.ts$|^test\/|^sdk\/.*\/testing\//;
 const REEXPORT = /^export (type )?(?:\{([^}]*)\}|\*(?: as (\w+))?) from '(.*)';$/gm;
 const DECLARATION = /^export (?:async )?(function|const|class|interface|type) (\w+)/gm;
-const RELATIVE_IMPORT = /(?<=(?:from |import\(?) ?')\.[^']*\.ts(?=')/g;
+const OWN_IMPORT = /(?<=(?:from |import\(?) ?')[.#][^']*\.ts(?=')/g;
 
-const locate = (importer: string, specifier: string): string => posix.join(posix.dirname(importer), specifier);
+const locate = (importer: string, specifier: string): string =>
+  specifier.startsWith('#') ? specifier.slice(1) : posix.join(posix.dirname(importer), specifier);
 const toReleased = (path: string): string => path.replace(/\.ts$/, '.released.ts');
 const isValue = (name: string): boolean => !name.startsWith('type ');
 const asType = (name: string): string => (isValue(name) ? `type ${name}` : name);
@@ -76,7 +77,7 @@ export function redirectExports(sources: Sources): Sources {
     const keepReleased = (specifier: string): string =>
       replacements.has(locate(file, specifier)) ? toReleased(specifier) : specifier;
     const path = replacements.has(file) ? toReleased(file) : file;
-    result.set(path, TEST_CODE.test(file) ? text : text.replace(RELATIVE_IMPORT, keepReleased));
+    result.set(path, TEST_CODE.test(file) ? text : text.replace(OWN_IMPORT, keepReleased));
   }
   for (const [file, statements] of replacements) {
     const internals = file in LIBRARIES ? '' : `export * from './${toReleased(posix.basename(file))}';\n`;

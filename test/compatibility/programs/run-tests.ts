@@ -18,7 +18,10 @@ export async function runTestFile(path: string): Promise<FailedTest[]> {
 
 /** Runs these parts of the release's scenario `manual`, or all if none is named. It stops at its first failure. */
 export async function runManual(cwd: string, parts: readonly string[]): Promise<FailedTest[]> {
-  const { code, stdout, stderr } = await runProgram([process.execPath, 'dist/test/manual/main.js', ...parts], { cwd });
+  const { code, stdout, stderr } = await runProgram(
+    [process.execPath, 'dist/test/scenarios/manual/main.js', ...parts],
+    { cwd },
+  );
   console.log(stdout.trimEnd().replace(/^/gm, '    '));
   return code === 0 ? [] : [{ test: /^FAILED (.*) \(/m.exec(stdout)?.[1] ?? 'the scenario', error: stderr }];
 }

@@ -16,24 +16,26 @@ export interface Suite {
 /** The release's test files, by the start of their paths. */
 const LIBRARY_TESTS = [
   'runtime/library/',
-  'test/actor-contract/',
+  'test/contracts/actors/',
   'sdk/client/',
-  'actors/pocket/chain/blocks/beacon',
-  'actors/pocket/chain/blocks/light-client',
-  'actors/pocket/chain/proofs/state-proof',
+  'chain/blocks/beacon',
+  'chain/blocks/light-client',
+  'chain/proofs/state-proof',
 ];
+/** It copies the bundles to edit their code cache, and in a workspace they are only a link. */
+const BUNDLES_TEST = 'runtime/library/start.integration.test.ts';
 /** It passes public values to internal functions, whose types are narrower. */
 const UNTYPED_TEST = 'sdk/client/client.test.ts';
 /** These run the guides' programs on a real node. */
-const NODE_TESTS = ['test/node/proofs', 'test/node/extensions'];
-const FULL_ONLY_TESTS = ['test/node/extensions'];
+const NODE_TESTS = ['test/scenarios/node/proofs', 'test/scenarios/node/extensions'];
+const FULL_ONLY_TESTS = ['test/scenarios/node/extensions'];
 
 const SHORT_RECIPES = ['readme', 'keys', 'offline', 'pay', 'governance', 'start'];
 
 /** @param files the release's source files */
 export function listSuites(release: string, workspace: string, files: readonly string[]): Suite[] {
   const testsAt = (start: string): string[] => {
-    const found = files.filter((file) => file.startsWith(start) && file.endsWith('.test.ts'));
+    const found = files.filter((file) => file.startsWith(start) && file.endsWith('.test.ts') && file !== BUNDLES_TEST);
     assert.ok(found.length > 0, `The release has no test at ${start}. Update test/compatibility/programs/suites.ts.`);
     return found;
   };

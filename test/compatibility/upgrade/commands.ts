@@ -1,3 +1,4 @@
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { outputOf } from '#test/support/command.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
@@ -26,5 +27,9 @@ export async function pay(network: TestNetwork, to: string, amount: number) {
 
 /** The tests' periods are seconds long, which a real network could not afford. @param owner an address or a key file */
 export function govern(network: TestNetwork, owner: string, command: string, ...rest: string[]) {
-  return network.json('governance', command, owner, ...rest, '--wait', '--allow', 'PARAM_RISK');
+  const send = (...options: string[]) => network.json('governance', command, owner, ...rest, '--wait', ...options);
+  return send().catch((error: Error) => {
+    if (!error.message.includes('PARAM_RISK')) throw error;
+    return send(...suggestedOptions(error.message).split(' '));
+  });
 }

@@ -80,15 +80,12 @@ export async function restartFromExport({ directory, status }: TestNetwork): Pro
     // The copied peer addresses name the nodes' identities.
     cpSync(join(homeLayout(home).keys, 'node.key'), join(layout.keys, 'node.key'));
     await potorooJson('init', '--home', layout.home, '--genesis', file, '--unencrypted');
+    await potorooJson('signer', 'accept', '--home', layout.home, '--sole-signer', '--unsigned-from', '1');
     const { p2p, rpc, telemetry } = JSON.parse(readFileSync(homeLayout(home).config, 'utf8'));
     editConfig(layout, (config) => ({ ...config, p2p, rpc, telemetry }));
   }
   const nodes = status.nodes.map((node) => ({ ...node, home: `${node.home}-restarted` }));
-  const restarted = await TestNetwork.adopt(directory, { ...status, nodes });
-  try {
-    await restarted.control('start', ...restarted.numbers);
-    await restarted.reaches(5);
-  } finally {
-    await restarted.stop();
-  }
+  await using restarted = await TestNetwork.adopt(directory, { ...status, nodes });
+  await restarted.control('start', ...restarted.numbers);
+  await restarted.reaches(5);
 }

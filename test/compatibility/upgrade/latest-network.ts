@@ -6,9 +6,9 @@ import { runScenario } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { syncFromGenesis } from './halts.ts';
 import {
+  addSecondGateway,
   goBackAndReturn,
   relayAcrossVersions,
-  separateRelayRoles,
   startRelayRoles,
   upgradeNodeByNode,
 } from './previous-release.ts';
@@ -32,30 +32,34 @@ await runScenario('upgrade-latest', async (context) => {
   const deposits = await installWebhook(context, network, release);
   const signer = await MovedSigner.from(network.home(RELEASED_NODE), join(context.directory, 'signer'), bin);
   context.defer(() => signer.process.end());
-  separateRelayRoles(network);
+  addSecondGateway(network, true);
   await network.control('start', ...network.numbers);
-  const roles = startRelayRoles(network, bin);
+  const roles = startRelayRoles(network);
   context.defer(() => Promise.all(roles.map((role) => role.end())));
 
+  await step('a current gateway and servicer work with released nodes, gateways and servicers', async () => {
+    const since = await network.height(1);
+    await assertPaid(network, await relayAcrossVersions(network), since);
+  });
   await step('three nodes get the current code, one by one, under load', async () => {
     await network.advanceDuring(upgradeNodeByNode(network), { ...LOAD, via: RELEASED_NODE });
     await network.assertAgreement();
   });
   await step('two validators of each release commit', () => goBackAndReturn(network, [3], bin));
+  await step('the released client works with the released node', () => stakeAnotherKey(network, release));
   await step('the last node gets it too, and keeps its signer and its extension', async () => {
     await network.advanceDuring(network.restartAs(RELEASED_NODE, 'product'), { ...LOAD, via: 1 });
     await network.assertAgreement();
     await awaitProposal(network);
-    await stakeAnotherKey(network, release);
     await fundWallet(network);
     const hash = await readTextsWithRelease(network, release);
     await network.until('the extension reports the deposit', () => deposits.includes(hash));
   });
-  await step('the released client, gateway and servicer work, and all relays are paid', async () => {
+  await step('the released client reads rewards, and all relays are paid', async () => {
     const since = await network.height(1);
     const rewards = () => readRewardsWithRelease(network, network.layout.ownerKey, release);
-    const answered = await relayDuring(network, () => transferDuring(network, release, 0, rewards()));
-    await assertPaid(network, answered + (await relayAcrossVersions(network)), since);
+    const answered = await relayDuring(network, () => transferDuring(network, 0, rewards()));
+    await assertPaid(network, answered, since);
     for (const role of roles) role.assertRunning();
   });
   await step("the current code continues the signer's home", async () => {

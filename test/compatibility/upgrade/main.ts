@@ -11,17 +11,15 @@ import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
 import { setConfig } from '#test/support/edit-config.ts';
 import { MovedSigner } from '#test/support/faults/moved-signer.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
-import type { RunningProcess } from '#test/support/running-command.ts';
 import { runScenario } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
 import {
+  addSecondGateway,
   assertBroadcasts,
   goBackAndReturn,
   relayAcrossVersions,
-  separateRelayRoles,
   startPreviousRelease,
-  startRelayRoles,
   upgradeLastNode,
   upgradeNodeByNode,
 } from './previous-release.ts';
@@ -49,7 +47,7 @@ const isOfPrevious = writerBin === previousBin;
 
 /** Returns the number of relays. @param index differs between calls, so that the client gets new accounts */
 function underLoad(network: TestNetwork, index: number, start: () => Promise<unknown>): Promise<number> {
-  return relayDuring(network, () => transferDuring(network, latest, index, start()));
+  return relayDuring(network, () => transferDuring(network, index, start()));
 }
 
 await runScenario('upgrade', async (context) => {
@@ -60,18 +58,12 @@ await runScenario('upgrade', async (context) => {
   const version = protocolVersion(readGenesis(network.home(1).genesis).genesis.params);
   const owner = version > 1 ? network.layout.ownerKey : network.accounts[0]!;
 
-  const roles: RunningProcess[] = [];
-  const endRoles = () => Promise.all(roles.map((role) => role.end()));
-  context.defer(endRoles);
-
   await step(`${isOfPrevious ? 'that release' : 'the current code'} continues it`, async () => {
     if (version === 1) {
       for (const number of network.numbers)
         setConfig(network.home(number), { upgrade_v2: { height: UPGRADE_HEIGHT, owner } });
     }
-    separateRelayRoles(network);
     await network.control('start', ...network.numbers);
-    roles.push(...startRelayRoles(network, binOf(latest)));
     assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
   });
   if (isOfPrevious) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
@@ -88,22 +80,27 @@ await runScenario('upgrade', async (context) => {
   answered += await step(`it switches to version ${LATEST_VERSION}, at which the last node is upgraded`, () =>
     underLoad(network, 1, () => switchTo(network, owner, LATEST_VERSION, () => upgradeLastNode(network))),
   );
-  await step('released programs work on blocks with signed texts and rewards, and all relays are paid', async () => {
-    answered += await relayAcrossVersions(network);
+  await step('released libraries read blocks with signed texts and rewards, and all relays are paid', async () => {
     await readTextsWithRelease(network, latest);
     await readRewardsWithRelease(network, owner, latest);
     await assertPaid(network, answered, since);
-    for (const role of roles) role.assertRunning();
-    await endRoles();
   });
-  const signer = await step('two validators and a remote signer of the latest release take part', async () => {
-    await network.control('stop', RELEASED_NODE);
-    const moved = await MovedSigner.from(network.home(RELEASED_NODE), join(context.directory, 'signer'), binOf(latest));
-    context.defer(() => moved.process.end());
-    await network.control('start', RELEASED_NODE);
-    await goBackAndReturn(network, [2, 3], binOf(latest));
-    return moved;
-  });
+  const signer = await step(
+    'two validators, their relay roles and a remote signer of the latest release take part',
+    async () => {
+      await network.control('stop', RELEASED_NODE);
+      const moved = await MovedSigner.from(
+        network.home(RELEASED_NODE),
+        join(context.directory, 'signer'),
+        binOf(latest),
+      );
+      context.defer(() => moved.process.end());
+      await network.control('start', RELEASED_NODE);
+      addSecondGateway(network, false);
+      await goBackAndReturn(network, [2, 3], binOf(latest), () => relayAcrossVersions(network));
+      return moved;
+    },
+  );
   await step('the chain stops for a mistyped feature, and skips it', () => skipMistypedFeature(network, owner));
   await step('a new node syncs from genesis to its halt height', () => syncFromGenesis(network));
   await step('all nodes stop before an unknown version', () => haltBeforeUnknownVersion(network, owner));

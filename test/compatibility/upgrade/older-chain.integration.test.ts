@@ -38,7 +38,7 @@ interface OlderChain {
   readonly tables: Readonly<Record<string, readonly string[]>>;
 }
 
-const FILE = new URL('../../../../test/compatibility/upgrade/chain-407996e.json.gz', import.meta.url);
+const FILE = new URL('./chain-407996e.json.gz', import.meta.url);
 const older = JSON.parse(gunzipSync(readFileSync(FILE)).toString()) as OlderChain;
 const HEIGHT = 57n;
 const BEGIN = 60n;
@@ -151,7 +151,7 @@ async function killMigration(schema: string, version: number): Promise<void> {
     create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return new; end';
     create trigger hold before insert on migration for each row when (new.version = ${version}) execute function hold();
     select pg_advisory_lock(1)`);
-  const script = fileURLToPath(new URL('../../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
+  const script = fileURLToPath(new URL('../../../actors/pocket/persistence/testing/migrator.ts', import.meta.url));
   const child = new RunningProcess([process.execPath, script, databases.urlOf(schema), schema], { stdio: 'inherit' });
   await until(
     `migration ${version}`,

@@ -1,6 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
+import { BIN } from '#test/support/command.ts';
 import { setConfig, wipeHome } from '#test/support/edit-config.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
@@ -9,22 +10,24 @@ import { transferThroughEach } from './released-clients.ts';
 import { awaitProposal, hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
 import { usesTree } from './tree-metrics.ts';
 
-/** The node whose servicer, and a second gateway, run a release in processes of their own. */
+/** The node whose servicer, and a second gateway, run another release than those of the first node. */
 const RELAY_NODE = 2;
 
-/** Call it before the node starts. */
-export function separateRelayRoles(network: TestNetwork): void {
+/** Call it before the node starts. @param isSeparate true if `startRelayRoles` will run it, and the node's servicer */
+export function addSecondGateway(network: TestNetwork, isSeparate: boolean): void {
   const home = network.home(RELAY_NODE);
   const { node, address } = network.status.relays!.gateway;
   cpSync(network.home(node).gatewayKeys, home.gatewayKeys, { recursive: true });
-  setConfig(home, { servicer: { enabled: false }, gateway: { port: 0, applications: [{ address }] } });
+  const gateway = { enabled: !isSeparate, port: 0, applications: [{ address }] };
+  setConfig(home, { servicer: { enabled: !isSeparate }, gateway });
 }
 
-export function startRelayRoles(network: TestNetwork, bin: string): RunningProcess[] {
+/** They run the current code, whatever their node runs. */
+export function startRelayRoles(network: TestNetwork): RunningProcess[] {
   const { home } = network.home(RELAY_NODE);
   return ['servicer', 'gateway'].map(
     (role) =>
-      new RunningProcess([process.execPath, bin, role, 'start', '--home', home], { log: join(home, `${role}.log`) }),
+      new RunningProcess([process.execPath, BIN, role, 'start', '--home', home], { log: join(home, `${role}.log`) }),
   );
 }
 
@@ -56,9 +59,15 @@ export async function upgradeLastNode(network: TestNetwork): Promise<void> {
 }
 
 /** Takes these nodes back to the latest release until every validator has proposed a block, and upgrades them again. */
-export async function goBackAndReturn(network: TestNetwork, numbers: readonly number[], bin: string): Promise<void> {
+export async function goBackAndReturn(
+  network: TestNetwork,
+  numbers: readonly number[],
+  bin: string,
+  meanwhile?: () => Promise<unknown>,
+): Promise<void> {
   for (const number of numbers) await startPreviousRelease(network, bin, number);
   await transferThroughEach(network);
+  await meanwhile?.();
   await assertBroadcasts(network);
   for (const number of network.numbers) await awaitProposal(network, number);
   for (const number of numbers) {
@@ -71,7 +80,8 @@ export async function goBackAndReturn(network: TestNetwork, numbers: readonly nu
 export async function relayAcrossVersions(network: TestNetwork): Promise<number> {
   const logged = (numbers?: number[]) =>
     countRelays(readSessions(network, numbers).filter(({ service }) => service === SERVICE));
-  const current = network.numbers.filter((number) => number !== RELAY_NODE);
+  // In a network of 0.1.0, the gateway's node has no servicer.
+  const { gateway: own, servicers: staked } = network.status.relays!;
   let answered = 0;
   const relay = async (gateway: number, servicers: number[]): Promise<void> => {
     const url = await network.until('the gateway', () => readFileSync(network.home(gateway).gatewayAddress, 'utf8'));
@@ -82,8 +92,8 @@ export async function relayAcrossVersions(network: TestNetwork): Promise<number>
       return logged(servicers) > before;
     });
   };
-  await relay(network.status.relays!.gateway.node, [RELAY_NODE]);
-  await relay(RELAY_NODE, current);
+  await relay(own.node, [RELAY_NODE]);
+  await relay(RELAY_NODE, [staked[0]!.node]);
   return answered;
 }
 

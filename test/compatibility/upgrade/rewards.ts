@@ -21,7 +21,7 @@ export async function readRewardsWithRelease(network: TestNetwork, owner: string
   assert.ok((await treasuryAt(height)) < (await treasuryAt(height - 1n)), 'the treasury pays');
 
   const { proposerAddr } = await client.block({ height });
-  const { outputAddr: output } = (await client.actor('validator', proposerAddr))!;
+  const { outputAddr: output } = (await client.actor('validator', proposerAddr, { height }))!;
   const reasons = new Set<string>();
   let sum = 0n;
   for await (const entry of client.balanceChanges({ address: output })) {

@@ -17,7 +17,7 @@ import { RELEASED_NODE } from './released-validator.ts';
 
 const [WALLET, PAYEE] = [signerFromKey(testKey(60).seed), testKey(61).hex];
 const [AMOUNT, MEMO] = [5_000_000n, 'Invoice: 1042'];
-const PAYMENT = messages.send({ from: WALLET.address, to: PAYEE, amount: AMOUNT });
+const PAYMENT = messages.send({ from: WALLET.address, to: testKey(61).address, amount: AMOUNT });
 
 /** Gives a stopped node the example extension of a release. The result fills with the hashes that it reports. */
 export async function installWebhook(fixture: Fixture, network: TestNetwork, checkout: string): Promise<string[]> {

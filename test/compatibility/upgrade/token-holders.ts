@@ -23,7 +23,10 @@ function holderMessages(signer: string): Message[] {
     messages.undelegateStake({ ...own, amount: AMOUNT / 2n }),
     messages.submitReferendum({ signer, title: 'A poll', maxDeposit: AMOUNT }),
     messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }),
-    messages.batch({ signer, messages: PAYEES.map(({ hex }) => messages.send({ from: signer, to: hex, amount: 1n })) }),
+    messages.batch({
+      signer,
+      messages: PAYEES.map(({ address }) => messages.send({ from: signer, to: address, amount: 1n })),
+    }),
   ];
 }
 

@@ -71,6 +71,6 @@ export async function crossVersions(network: TestNetwork, owner: string, from: n
   await network.reaches(feature.activation_height, network.running);
   const { protocol_version, features } = await network.json('query', 'params');
   assert.deepEqual([protocol_version, features[0].enabled], [PREVIOUS_VERSION, true]);
-  assert.equal((await pay(network, testKey(1).hex, 1)).fee, 20_000);
+  assert.equal((await pay(network, testKey(1).hex, 1)).fee, '20000');
   console.log(`the network runs version ${PREVIOUS_VERSION}, with another fee, session length and feature`);
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Holdings } from './churn-process.ts';
 
-const PROGRAM = fileURLToPath(import.meta.resolve('./churn-process.js'));
+const PROGRAM = fileURLToPath(import.meta.resolve('./churn-process.ts'));
 /** For optimized code. A link, or an entry of the roster, has more than a thousandth of this. */
 const SLACK_BYTES = 1_000_000;
 

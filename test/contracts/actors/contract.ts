@@ -6,6 +6,7 @@ import { checkValues } from './calls/values.ts';
 import { checkKills } from './kills/run.ts';
 import type { Mode } from './library.ts';
 import { checkPools, checkPoolUnderFaults } from './pools/run.ts';
+import { checkPromptness } from './promptness.ts';
 import { checkSchedules } from './schedules/run.ts';
 
 /** The numbers of arbitrary cases. */
@@ -26,7 +27,9 @@ export function describeContract(mode: Mode, { isThorough, ...runs }: Size): voi
     it('runs each job of a pool at most once, or reports it', () => checkPools(mode, runs.pools));
     it('ends a handler that hangs', () => checkHanging(mode));
     it('refuses only a message that crashed twice', () => checkPoison(mode, runs.poisons, isThorough));
-    if (mode === 'real threads') it('keeps messages whole and in order while threads are killed', () => checkKills(10));
+    if (mode !== 'real threads') return;
+    it('sends while its thread goes on computing', () => checkPromptness());
+    it('keeps messages whole and in order while threads are killed', () => checkKills(10));
   });
 }
 
@@ -36,6 +39,7 @@ export function describePoolContract(): void {
     it('delivers a value like structuredClone, or fails that call', () => checkValues('a pool', 20, true));
     it('keeps whatever a handler throws', () => checkThrowing('a pool', 20));
     it('refuses only a message that crashed an instance twice', () => checkPoison('a pool', 1, false));
+    it('sends while its thread goes on computing', () => checkPromptness({ size: 1 }));
     it('fails only the faulty jobs of 10,000, and restarts only their instances', checkPoolUnderFaults);
   });
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { TIMEOUT_MS } from './library.ts';
 
-const PROGRAM = fileURLToPath(import.meta.resolve('./output-process.js'));
+const PROGRAM = fileURLToPath(import.meta.resolve('./output-process.ts'));
 const LINE_COUNT = 50;
 /** The shell makes standard error a pipe. Node.js would make it a socket. */
 const WITH_PIPE = '{ "$0" "$1" 2>&1 >&3 | cat >&2; } 3>&1';

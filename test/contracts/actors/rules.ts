@@ -1,19 +1,33 @@
 /** How a broken rule of docs/reference/actors.md is reported. */
 import { inspect, isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { TIMEOUT_MS } from './library.ts';
 
-export function holds(rule: number, condition: unknown, otherwise: string): asserts condition {
+export type Rule =
+  | 'Values'
+  | 'Refusal'
+  | 'Handlers'
+  | 'Errors'
+  | 'Order'
+  | 'Promptness'
+  | 'Crashes'
+  | 'Losses'
+  | 'Room'
+  | 'Stops'
+  | 'Faults'
+  | 'Poison';
+
+export function holds(rule: Rule, condition: unknown, otherwise: string): asserts condition {
   if (!condition) throw new Error(`Rule ${rule}: ${otherwise}`);
 }
 
-export function same(rule: number, subject: string, actual: unknown, expected: unknown): void {
+export function same(rule: Rule, subject: string, actual: unknown, expected: unknown): void {
   if (isDeepStrictEqual(actual, expected)) return;
   const [is, should] = [actual, expected].map((value) => inspect(value, { maxStringLength: 600 }));
   holds(rule, false, `${subject} is ${is}, and should be ${should}`);
 }
 
-export async function eventually<T>(rule: number, subject: string, promise: Promise<T>): Promise<T> {
+export async function eventually<T>(rule: Rule, subject: string, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`Rule ${rule}: ${subject} never happened`)), TIMEOUT_MS);
@@ -36,10 +50,9 @@ export function forAll<T>(
   { runs, examples = [], shrinks = true }: { runs: number; examples?: readonly T[]; shrinks?: boolean },
   check: (value: T) => Promise<void>,
 ): Promise<void> {
-  return fc.assert(fc.asyncProperty(arbitrary, check), {
+  return fc.assert(fc.property(arbitrary, check), {
     numRuns: examples.length + runs * Number(process.env.RUNS ?? 1),
     examples: examples.map((example): [T] => [example]),
     endOnFailure: !shrinks,
-    includeErrorInReport: true,
   });
 }

@@ -8,7 +8,7 @@ import { listReportCards, listReports } from '#api/routes/relays/services.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { signedBytes } from '#chain/transactions/transaction.ts';
 import { loadKey } from '#keys/keystore.ts';
-import { Client, type LocalSigner, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
+import { addressToHex, Client, type LocalSigner, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
 import { potorooOrThrow } from '#test/support/command.ts';
 import { seedsIn } from '#test/support/networks/account-seeds.ts';
 import { enlargeGenesis } from '#test/support/networks/large-genesis.ts';
@@ -17,7 +17,7 @@ import { TestNetwork } from '#test/support/networks/test-network.ts';
 /** Requests by operation ID. */
 export type Requests = Record<string, object>;
 
-const SHOP = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
+const SHOP = addressToHex('poto1t6wy4ddw9ck570dmpu0q4q7sunq68aa2pea3rx');
 const WITH_IBC = { features: ['ibc'], params: { validator_unstaking_blocks: '2419200' } };
 /** Time for the fisherman's samples, and for claims and proofs. */
 const RELAY_PAUSE_MS = 300;
@@ -75,7 +75,9 @@ async function delegateAndVote(network: TestNetwork, client: Client, alice: Loca
   const [operator, owner] = [await load(network.home(1).validatorKey), await load(network.status.governance!.owner)];
   const [signer, validator, voters] = [alice.address, operator.address, messages.REFERENDUM_ADDRESS];
   for (const [name, value] of Object.entries({ referendum_blocks: '100000', message_send_fee_owner: voters }))
-    await client.send(owner, messages.changeParameter({ signer: owner.address, name, value }));
+    await client.send(owner, messages.changeParameter({ signer: owner.address, name, value }), {
+      allow: ['PARAM_RISK:referendum_blocks=100000'],
+    });
   const change = messages.changeParameter({ signer: voters, name: 'message_send_fee', value: '5000' });
   for (const message of [
     messages.send({ from: signer, to: validator, amount: 10_000_000n }),
@@ -152,6 +154,7 @@ async function pay(client: Client, alice: LocalSigner): Promise<Requests> {
     ...each('getBlock listBlockTxs', { height }),
     ...each('listTxs listBlocks', { per_page: 1 }),
     listBalanceChanges: { address: SHOP, sort: 'asc' },
+    checkRecipient: { text: '0x71C7656EC7ab88b098defB751B7401B5f6d8976F' },
     getAccountBalances: { addresses: [SHOP, alice.address] },
     getTx: { hash: sent.hash },
     subscribeEvents: { events: 'block', from: height },

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { OTHER_FORM } from '#actors/pocket/rpc/io/openapi/open-responses.ts';
@@ -10,7 +9,7 @@ import { openapiReference } from '#scripts/docs/openapi.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { fromLaterRelease } from './later-release.ts';
 
-const document = JSON.parse(await openapiReference(join(ROOT, 'dist'))) as Document;
+const document = JSON.parse(await openapiReference(ROOT)) as Document;
 const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
 const resolved = dereference(document);
 

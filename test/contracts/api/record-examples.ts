@@ -2,7 +2,7 @@
  * Records the examples of the OpenAPI document from a new network (`npm run docs:examples`). Afterwards, build and run
  * `npm run docs`. A route gets its request from `fillChain`, or else its first sample.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Example } from '#actors/pocket/rpc/io/openapi/types.ts';
@@ -21,7 +21,7 @@ const LONG_HEX = /^([0-9a-f]{32})[0-9a-f]{97,}$/;
 /** Cuts lists and long hex, and puts a user's paths in place of this machine's. */
 function shorten(_key: string, value: unknown): unknown {
   if (typeof value === 'string')
-    return value.replace(LONG_HEX, '$1').replaceAll(ROOT, '/opt/potoroo/').replaceAll(directory, '/srv');
+    return value.replace(LONG_HEX, '$1').replaceAll(ROOT, '/opt/potoroo/').replaceAll(directory.path, '/srv');
   return Array.isArray(value) ? value.slice(0, typeof value[0] === 'object' ? 1 : 2) : value;
 }
 
@@ -53,22 +53,17 @@ async function recordAll(network: TestNetwork): Promise<string[]> {
   return lines.sort();
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-examples-'));
-const network = await createNetwork(join(directory, 'net'));
-try {
-  await network.control('start', 1);
-  await network.advanceTo(1);
-  writeFileSync(
-    FILE,
-    `// Recorded from a local network by \`npm run docs:examples\`. Do not edit.
+using directory = mkdtempDisposableSync(join(tmpdir(), 'potoroo-examples-'));
+await using network = await createNetwork(join(directory.path, 'net'));
+await network.control('start', 1);
+await network.advanceTo(1);
+writeFileSync(
+  FILE,
+  `// Recorded from a local network by \`npm run docs:examples\`. Do not edit.
 
 /** Each operation's \`Example\` as JSON, which is parsed only when the document is requested. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
 ${(await recordAll(network)).join('\n')}
 };
 `,
-  );
-} finally {
-  await network.stop();
-  rmSync(directory, { recursive: true });
-}
+);

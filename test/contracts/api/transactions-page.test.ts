@@ -15,7 +15,11 @@ const vector = JSON.parse(codeBlocks(PAGE, 'json').get('A signed vector')!);
 
 test('the client signs the vector of the manual', async () => {
   const signer = signerFromKey(vector.seed);
-  const message = messages.send({ from: vector.address, to: vector.to_address, amount: BigInt(vector.amount) });
+  const message = messages.send({
+    from: vector.address,
+    to: addressToBech32(vector.to_address),
+    amount: BigInt(vector.amount),
+  });
   const { nonce, memo, network_id: networkId } = vector;
   const limits = { validUntilHeight: BigInt(vector.valid_until_height), maxFee: BigInt(vector.max_fee) };
   const signed = await signTransaction({ message, nonce, memo, networkId, ...limits }, signer);

@@ -44,10 +44,10 @@ async function start(t: TestContext, config: GatewayInput = {}) {
 
 test('a JSON-RPC answer that pauses between chunks stays whole and costs one relay', async (t) => {
   const { post, servicer } = await start(t);
-  const call = await post(callOf('test_trace'));
+  const call = await post(callOf('getblocktemplate'));
   call.response.write('{"jsonrpc":"2.0",\n"id":1,\n"result":"');
   // This response begins later, and has two values. Once it is a stream, the first has been checked too.
-  const feed = await post(callOf('test_feed'));
+  const feed = await post(callOf('message/stream'));
   feed.response.write('{"id":1,"result":1}\n{"id":1,"result":2}\n');
   await (await feed.fetching).body!.cancel();
   call.response.end(`${'0'.repeat(400_000)}"}`);
@@ -60,7 +60,7 @@ test('a JSON-RPC answer that pauses between chunks stays whole and costs one rel
 test('an open response that reaches the size limit becomes a stream, unless it answers a JSON-RPC call', async (t) => {
   const { post } = await start(t);
   const data = 'x'.repeat(MAX_ANSWER_BYTES + 1);
-  const [plain, call] = [await post('{}'), await post(callOf('test_trace'))];
+  const [plain, call] = [await post('{}'), await post(callOf('getblocktemplate'))];
   for (const { response } of [plain, call]) response.write(data);
   const stream = await plain.fetching;
   plain.response.end();

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { type ScriptedBackend, summarize } from './scripted-backend.ts';
 
 const length = fc.constantFrom(1, 80, 5_000, 70_000, 400_000);

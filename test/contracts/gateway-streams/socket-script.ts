@@ -1,8 +1,8 @@
 import { EventEmitter, once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import fc from 'fast-check';
 import { WebSocket, WebSocketServer } from 'ws';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { type ScriptedBackend, summarize } from './scripted-backend.ts';
 
 const burst = fc.record({

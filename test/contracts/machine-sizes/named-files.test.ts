@@ -23,6 +23,8 @@ function check(bundle: string): void {
 test('the build fails if a bundle names a file that the package lacks', () => {
   check('new URL(`./wor\\\nker.js`,\nmoduleUrl);new URL("threads/worker.js",BUILT);new URL(url,base)');
   assert.throws(() => check('new URL("./worker.cjs",import.meta.url)'), /names dist\/threads\/worker\.cjs/);
+  check('entryUrl("./worker",moduleUrl)');
+  assert.throws(() => check('entryUrl2("../other",\nimport.meta.url)'), /names dist\/threads\/other\.js/);
   assert.throws(() => check('new URL(given??"./other.js",moduleUrl)'), /names dist\/threads\/other\.js/);
   assert.throws(
     () => check('new URL("cli/worker.js",BUILT)'),

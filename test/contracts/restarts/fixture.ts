@@ -23,8 +23,8 @@ export async function withSubject(config: SubjectConfig, check: (fixture: Fixtur
   const crashes = new EventEmitter();
   const system = await supervise(
     [
-      { protocol: bystander, module: import.meta.resolve('./bystander.js'), ...LONG_TIMEOUTS },
-      { protocol: subject, module: import.meta.resolve('./subject.js'), config, ...LONG_TIMEOUTS, ...LIMITS },
+      { protocol: bystander, module: import.meta.resolve('./bystander.ts'), ...LONG_TIMEOUTS },
+      { protocol: subject, module: import.meta.resolve('./subject.ts'), config, ...LONG_TIMEOUTS, ...LIMITS },
     ],
     // The short period avoids the backoff after a second crash.
     { ...QUIET, restartPeriodMs: 1, onCrash: (crash) => void crashes.emit('crash', crash) },

@@ -1,5 +1,4 @@
 // @own-process: a broken guarantee can abort it
-// @every-node: they differ in how they terminate a thread, collect garbage and report memory
 /** Runs the table "What restarts an actor" of docs/reference/actors.md, through the public exports. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

@@ -1,4 +1,3 @@
-// @every-node: only Node.js 20 reports WebAssembly memory by itself
 /** However an actor gets a WebAssembly memory, that counts once, and only while the actor keeps it. */
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';

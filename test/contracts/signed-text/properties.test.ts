@@ -1,7 +1,6 @@
 /** `SEED=7 RUNS=100 npm test -- signed-text/properties` tries a hundred times as many transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
 import { isValidMemo } from '#chain/encoding/memo.ts';
@@ -9,9 +8,10 @@ import type { Message } from '#chain/transactions/messages.ts';
 import { type Notation, transactionText } from '#chain/transactions/signed-text.ts';
 import { signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
 import { hasCode } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { referenceText } from './reference.ts';
 
-const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: 100 * Number(process.env.RUNS ?? 1) };
+const RUNS = { numRuns: 100 * Number(process.env.RUNS ?? 1) };
 const TRICKS = [
   ...'":% \n\r\t\0\\\u0085\u00a0\u200b\u2028\u202e\ufeff：”é😀',
   '   ',
@@ -87,16 +87,16 @@ function render(transaction: UnsignedTransaction, notation: Notation): string | 
   }
 }
 
-test('the product and the reference agree on every text, and on which transactions have none', () => {
+test('the product and the reference agree on every text, and on which transactions have none', async () => {
   const agree = (transaction: UnsignedTransaction, notation: Notation): void =>
     assert.equal(
       render(transaction, notation),
       referenceText(signedBytes(transaction), notation.addressPrefix, notation.token),
     );
-  fc.assert(fc.property(fc.oneof(...byType), notations, agree), RUNS);
+  await fc.assert(fc.property(fc.oneof(...byType), notations, agree), RUNS);
 });
 
-test('free text adds no line and no label, and is recovered exactly even if a wallet joins the lines', () => {
+test('free text adds no line and no label, and is recovered exactly even if a wallet joins the lines', async () => {
   const property = fc.property(fc.oneof(...byType), notations, (transaction, notation) => {
     const text = render(transaction, notation);
     fc.pre(text !== null);
@@ -106,10 +106,10 @@ test('free text adds no line and no label, and is recovered exactly even if a wa
     const shown = [...text.replace(/\s+/g, ' ').matchAll(/"([^"]*)"/g)].map(([, one]) => decodeURIComponent(one!));
     assert.deepEqual(shown, [...inPacket, networkId, memo].filter(Boolean));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test('a change of any one field changes the text, and only a change of the nonce is confined to the ID', () => {
+test('a change of any one field changes the text, and only a change of the nonce is confined to the ID', async () => {
   const pairs = fc.oneof(...byType.map((one) => fc.tuple(one, one)));
   const withEachFieldOf = <T extends object>(base: T, other: T): T[] =>
     Object.entries(other).map(([name, value]) => ({ ...base, [name]: value }));
@@ -124,5 +124,5 @@ test('a change of any one field changes the text, and only a change of the nonce
       assert.equal(readable(changedText) === readable(text), isSame || changed.nonce !== base.nonce);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });

@@ -146,7 +146,7 @@ test('every filter selects exactly its rows', async () => {
     const all = await readChanges(url, { address });
     const timeOf = (at: number): number => all.find(({ height }) => height === at)!.timestamp_ms;
     const filters: [object, (change: BalanceEntry) => boolean][] = [
-      [{ height: 0 }, ({ height }) => height === LAST],
+      [{ height: LAST }, ({ height }) => height === LAST],
       [{ from_height: 2, to_height: 3 }, ({ height }) => height === 2 || height === 3],
       [{ from_time_ms: timeOf(2), to_time_ms: timeOf(4) }, ({ height }) => height === 2 || height === 3],
       [{ reason: 'stake' }, ({ reason }) => reason === 'stake'],

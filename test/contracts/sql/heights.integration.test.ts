@@ -135,19 +135,16 @@ test('an old height gets the answer that it got as the latest', async () => {
   assert.deepEqual(await askAll(OLD), whenOldWasLatest);
 });
 
-test('height 0 is the latest in the API and the client, and genesis in SQL', async () => {
-  // The routes of IBC take it for the latest checkpoint, or refuse it.
-  const names = /^(?!sql|.v1.ibc)/;
-  assert.deepEqual(await askAll(0, names), await askAll(LATEST, names));
+test('height 0 is refused by the API and the client, and is genesis in SQL', async () => {
+  await assertRefused(0, /INVALID_REQUEST|ARGUMENT_INVALID/, /^(?!sql)/);
   assert.deepEqual(await askAll(0, /^sql/), atGenesis);
   const proven = [ALICE.hex, { kind: 'block', hash: new Uint8Array(32) }];
   const verified = { verifiedBalance: proven, verifiedDelegations: proven, verifiedReferendum: [1, proven[1]] };
-  const { subscribe: _, prepare, ...repeatable } = WITHOUT_HEIGHT;
-  for (const [name, args] of Object.entries({ ...repeatable, ...verified }))
-    assert.deepEqual(await callMethod(name, args, 0), await callMethod(name, args), name);
-  assert.deepEqual(Object(await callMethod('prepare', prepare, 0)).message, SEND);
-  const changesTo = (toHeight: number) => collect(client.balanceChanges({ address: ALICE.hex, toHeight }));
-  assert.deepEqual(await changesTo(0), await changesTo(LATEST));
+  for (const [name, args] of Object.entries({ ...WITHOUT_HEIGHT, ...verified }))
+    assert.match(String(await callMethod(name, args, 0)), /ARGUMENT_INVALID/, name);
+  await assert.rejects(collect(client.balanceChanges({ address: ALICE.hex, toHeight: 0 })), {
+    code: 'ARGUMENT_INVALID',
+  });
 });
 
 test('a query of the state without a height reads the latest block', async () => {

@@ -11,7 +11,7 @@ const PACKED = ['google.protobuf.Any', 'utility.ProposedMessage'];
 type Sample = readonly [value: unknown, json: unknown];
 
 async function messageSchemas(): Promise<DescMessage[]> {
-  const files = listDirectory(GENERATED, { recursive: true }).filter((file) => file.endsWith('_pb.js'));
+  const files = listDirectory(GENERATED, { recursive: true }).filter((file) => file.endsWith('_pb.ts'));
   const modules = await Promise.all(files.map((file) => import(new URL(file, GENERATED).href)));
   const exported = modules.flatMap((module) => Object.values<DescMessage>(module));
   return exported.filter(({ typeName = '' }) => /^(utility\.Message|ibc\.core\..*\.Msg)\w+$/.test(typeName));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
 import { HEADER_WORDS, packHeader } from '#actors/pocket/persistence/core/packed-header.ts';
 import { connect } from '#actors/pocket/persistence/testing/harness.ts';
 import { startLedgerApi } from '#actors/pocket/rpc/testing/ledger-api.ts';
 import { holderGenesis } from '#actors/pocket/utility/testing/holders.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 
 const api = await startLedgerApi(holderGenesis({}, { protocol_version: 6 }));
 const sql = connect(api.databaseUrlOf('potoroo'), 'potoroo');
@@ -29,7 +29,7 @@ test('the database unpacks any bytes that were packed, and does not fail on dama
     fc.stringMatching(/^[0-9a-f]{62,66}$/).map((hex) => Buffer.from(hex)),
     fc.constantFrom(...HEADER_WORDS).map((word) => Buffer.from(word, 'latin1')),
   );
-  for (const parts of fc.sample(fc.array(part), { seed: 1, numRuns: 200 })) {
+  for (const parts of await fc.sample(fc.array(part), { seed: 1, numRuns: 200 })) {
     const bytes = Buffer.concat(parts);
     const [row] = await sql`
       select unpack_header(${packHeader(bytes)}) = ${bytes} as is_same,

@@ -19,7 +19,7 @@ interface Recorded {
   readonly payload: string;
 }
 
-const VECTORS = new URL('../../../../test/contracts/vectors/byron-wire.json.gz', import.meta.url);
+const VECTORS = new URL('./byron-wire.json.gz', import.meta.url);
 const { sessions } = readVectors(VECTORS) as { sessions: [{ frames: Recorded[] }, { frames: Recorded[] }] };
 const MAIN_MAGIC = 764_824_073;
 

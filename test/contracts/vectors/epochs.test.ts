@@ -5,7 +5,7 @@ import { Tally } from './tally.ts';
 
 test('epochs, leaders, delegations and tallies equal those of an independent model', () => {
   const tally = new Tally();
-  checkFile(new URL('../../../../test/contracts/vectors/protocol-5.json', import.meta.url), tally);
+  checkFile(new URL('./protocol-5.json', import.meta.url), tally);
   assert.deepEqual(tally.failures, []);
   assert.deepEqual(
     [...tally.counts.keys()],

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -27,7 +27,7 @@ const NOT_RECORDED = { error: { code: -32_000, message: 'the recording has no su
 
 /** Reads the `.io` files below a directory. A line with `>>` is a request, and one with `<<` its response. */
 export function readExchanges(directory: string): RecordedExchange[] {
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.io'));
+  const files = globSync('**/*.io', { cwd: directory });
   return files.sort().flatMap((file) => {
     const lines = readFileSync(join(directory, file), 'utf8').split('\n');
     const find = (mark: string) => lines.filter((line) => line.startsWith(mark)).map((line) => line.slice(mark.length));

@@ -12,7 +12,7 @@ const EXPECTED = {
 for (const [name, counts] of Object.entries(EXPECTED)) {
   test(`all of ${name}`, () => {
     const tally = new Tally();
-    checkFile(new URL(`../../../../test/contracts/vectors/${name}`, import.meta.url), tally);
+    checkFile(new URL(`./${name}`, import.meta.url), tally);
     assert.deepEqual(tally.failures, []);
     for (const [kind, count] of Object.entries(counts)) assert.equal(tally.counts.get(kind), 2 * count, kind);
   });

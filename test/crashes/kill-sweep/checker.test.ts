@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -19,6 +18,7 @@ import {
 import { encodeTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { TEST_NETWORK, testGenesis, testQc, testValidators } from '#chain/testing/fixtures.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { sign } from '#wasm/ed25519/ed25519.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
@@ -72,9 +72,9 @@ function ledgerOf(...messages: Uint8Array[]): Ledger {
   return ledger;
 }
 
-test('the signed bytes are derived without the codecs of the node', () => {
+test('the signed bytes are derived without the codecs of the node', async () => {
   const step = fc.constantFrom(STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n - 1n }), fc.nat(0xffffffff), step, (height, round, at) => {
       const change = {
         type: MESSAGE_PROPOSE,

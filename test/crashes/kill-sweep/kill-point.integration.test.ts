@@ -8,18 +8,18 @@ import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import { losePower } from './power-loss.ts';
 
-const DIST = new URL('../../../', import.meta.url).href;
+const ROOT = new URL('../../../', import.meta.url).href;
 const owner = `{ address: new Uint8Array(20).fill(7), networkId: 'test' }`;
 
 /** Appends three records of ten bytes. */
 const JOURNAL = `
-  const { JournalFile } = await import('${DIST}actors/pocket/consensus/io/journal-file.js');
+  const { JournalFile } = await import('${ROOT}actors/pocket/consensus/io/journal-file.ts');
   const file = JournalFile.open(home + '/consensus/journal');
   for (const letter of 'abc') file.append(Buffer.from(letter.repeat(10)));`;
 /** Signs at heights 1, 2 and 3. */
 const RECORD = `
-  const { RecordFile } = await import('${DIST}actors/pocket/signer/io/record-file.js');
-  const { UNSIGNED_STATE } = await import('${DIST}actors/pocket/signer/core/rules.js');
+  const { RecordFile } = await import('${ROOT}actors/pocket/signer/io/record-file.ts');
+  const { UNSIGNED_STATE } = await import('${ROOT}actors/pocket/signer/core/rules.ts');
   const { file } = RecordFile.open(home + '/signer/record', ${owner});
   for (const height of [1n, 2n, 3n]) file.write({ state: { ...UNSIGNED_STATE, height } });`;
 
@@ -44,7 +44,7 @@ function runArmed(thread: string, program: string, site: Pick<Point, 'target' | 
     encoding: 'utf8',
     env: {
       ...process.env,
-      NODE_OPTIONS: `--import ${new URL('./kill-point.js', import.meta.url).href}`,
+      NODE_OPTIONS: `--import ${new URL('./kill-point.ts', import.meta.url).href}`,
       [KILL_POINT]: control,
       [KILL_HOME]: home,
     },

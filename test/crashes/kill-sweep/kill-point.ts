@@ -111,8 +111,8 @@ function patchFiles(): void {
 
 function patchPorts(thread: 'signer' | 'consensus'): void {
   const { postMessage } = MessagePort.prototype;
-  MessagePort.prototype.postMessage = function (this: MessagePort, ...parameters): void {
-    pass(thread, 'postMessage', () => postMessage.apply(this, parameters));
+  MessagePort.prototype.postMessage = function (this: MessagePort, ...parameters: unknown[]): void {
+    pass(thread, 'postMessage', () => Reflect.apply(postMessage, this, parameters));
   };
 }
 

@@ -11,7 +11,7 @@ import { TestNetwork } from '#test/support/networks/test-network.ts';
 import type { HostNotice, HostRequest } from '#test/support/one-thread/host.ts';
 import { AWAITS_DOUBLE_SIGN, STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
 
-const OBSERVER = new URL('./observer.js', import.meta.url);
+const OBSERVER = new URL('./observer.ts', import.meta.url);
 const RESEND_MS = 200;
 
 export interface SweepNetworkOptions {

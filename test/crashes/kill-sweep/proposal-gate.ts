@@ -11,8 +11,7 @@ export class ProposalGate {
     if (this.#held === null || type !== PROPOSAL || step !== PREPARE) return void deliver();
     const view = `${height}/${round}`;
     this.#held.push(deliver);
-    if (!this.#blocks.has(view)) this.#blocks.set(view, blockHash);
-    if (this.#blocks.get(view) === blockHash) return;
+    if (this.#blocks.getOrInsert(view, blockHash) === blockHash) return;
     for (const release of this.#held) release();
     this.#held = null;
   }

@@ -8,7 +8,7 @@ import { BIN } from '#test/support/command.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import type { VictimFiles } from './power-loss.ts';
 
-const PRELOAD = new URL('./kill-point.js', import.meta.url).href;
+const PRELOAD = new URL('./kill-point.ts', import.meta.url).href;
 /** Log lines shown if the victim exits unexpectedly. */
 const LAST_LINES = 12;
 

@@ -13,7 +13,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Random, seededRandom } from '#runtime/random.ts';
 import { Client, signerFromKey, toHex } from '#sdk/client.ts';
@@ -60,7 +59,7 @@ async function advanceWhileSilent(faults: Faults, payer: RunningProcess): Promis
 async function runPayer(faults: Faults, args: readonly string[]): Promise<Record<string, number>> {
   const random = randomFor(1n);
   const counts: Record<string, number> = { kills: 0 };
-  const program = fileURLToPath(new URL('./payer.js', import.meta.url));
+  const program = join(import.meta.dirname, 'payer.ts');
   for (;;) {
     const payer = new RunningProcess([process.execPath, program, ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -4,12 +4,12 @@
  * one line for each event.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toErrorRecord } from '#runtime/errors.ts';
 import type * as Sdk from '#sdk/client.ts';
-import { codeBlocks, ROOT } from '#test/support/pages.ts';
+import { codeBlocks } from '#test/support/pages.ts';
 import { amountOf, recipientOf } from './payments.ts';
 
 const CONCURRENT_PAYMENTS = 16;
@@ -18,14 +18,10 @@ const VALID_BLOCKS = 10;
 const RETRY_MS = 200;
 
 const [url = '', networkId = '', keyFile = '', directory = '', count = ''] = process.argv.slice(2);
-// The copy of esbuild in dist/node_modules cannot find its program.
-const { transformSync }: typeof import('esbuild') = createRequire(ROOT)('esbuild');
-const library = new URL('../../../client/index.js', import.meta.url).href;
-const { Client, messages, signerFromKey }: typeof Sdk = await import(library);
+const library = new URL('../../../dist/client/index.js', import.meta.url).href;
+const { addressToBech32, Client, messages, signerFromKey }: typeof Sdk = await import(library);
 const recipe = codeBlocks('docs/develop/client.md', 'ts').get('Pay exactly once')!.replace('potoroo/client', library);
-const { payOnce } = await import(
-  `data:text/javascript,${encodeURIComponent(transformSync(recipe, { loader: 'ts' }).code)}`
-);
+const { payOnce } = await import(`data:text/javascript,${encodeURIComponent(stripTypeScriptTypes(recipe))}`);
 
 const client = new Client(url, { networkId });
 const signer = signerFromKey(readFileSync(keyFile, 'utf8'));
@@ -46,7 +42,11 @@ function storeOf(index: number) {
 }
 
 async function pay(index: number): Promise<void> {
-  const message = messages.send({ from: signer.address, to: recipientOf(index), amount: amountOf(index) });
+  const message = messages.send({
+    from: signer.address,
+    to: addressToBech32(recipientOf(index)),
+    amount: amountOf(index),
+  });
   for (;;) {
     try {
       await payOnce(client, signer, message, storeOf(index), { validForBlocks: VALID_BLOCKS });

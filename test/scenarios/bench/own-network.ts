@@ -27,13 +27,9 @@ export async function compareWithCrashes(directory: string): Promise<void> {
   assert.ok(used.length >= 3 && used.every((cores) => cores > 0), `${used}`);
 
   assert.match(await pasteIntoShell(directory, commandsOf('Compare two runs')), /^report: .*comparison/m);
-  const browser = await launchBrowser();
-  try {
-    await checkReport(browser, join(directory, 'after', 'report.html'), ['consensus of node 1']);
-    await checkReport(browser, join(directory, 'comparison', 'report.html'), ['before', 'after']);
-  } finally {
-    await browser.close();
-  }
+  await using browser = await launchBrowser();
+  await checkReport(browser, join(directory, 'after', 'report.html'), ['consensus of node 1']);
+  await checkReport(browser, join(directory, 'comparison', 'report.html'), ['before', 'after']);
 }
 
 export async function searchWithMix(directory: string): Promise<void> {

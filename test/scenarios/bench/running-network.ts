@@ -138,6 +138,13 @@ export async function mergeTwoShards(payer: Payer): Promise<void> {
 }
 
 export async function interrupt(payer: Payer): Promise<void> {
+  await payer.audit(async () => {
+    const command = payer.start('unfunded', '--yes', '--rate', '100', '--seconds', '600');
+    await command.waitForOutput(/^funding \d+ accounts/m);
+    assert.equal(await command.end('SIGINT'), 1);
+    assert.match(command.output, /^error INTERRUPTED/m);
+    return JSON.parse(readFileSync(join(payer.path('unfunded'), 'funds.json'), 'utf8'));
+  });
   await payer.auditRun('interrupted', async () => {
     const command = payer.start('interrupted', '--yes', '--rate', '100', '--seconds', '600');
     await command.waitForOutput(/^at 100 per second/m);

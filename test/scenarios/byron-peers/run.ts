@@ -66,21 +66,17 @@ async function asServer(program: string): Promise<void> {
   const story = join(directory, 'story');
   writeFileSync(story, [...chain.map(withBlock), line(chain[280]!), ...branch.map(withBlock)].join('\n'));
   const port = await findFreePort();
-  const server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
-  try {
-    await server.waitForOutput(/^listening$/m);
-    const node = await startNode({ peers: [port] });
-    const tip = async (): Promise<string> => toHex((await node.storage.ask('tips', {})).tip.point.hash);
-    await until('the chain of the program', async () => (await tip()) === toHex(branch.at(-1)!.hash));
-    await node.stop();
-    const foreign = await startNode({ peers: [port], genesis: genesisText(MAGIC + 1) });
-    const refused = () => foreign.counted('potoroo_byron_network_ended_total', { with: 'node' });
-    await until('the refusal of another network', async () => (await refused()) > 0);
-    assert.equal((await foreign.storage.ask('tips', {})).tip.blockNumber, 0n);
-    await foreign.stop();
-  } finally {
-    await server.end();
-  }
+  await using server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
+  await server.waitForOutput(/^listening$/m);
+  const node = await startNode({ peers: [port] });
+  const tip = async (): Promise<string> => toHex((await node.storage.ask('tips', {})).tip.point.hash);
+  await until('the chain of the program', async () => (await tip()) === toHex(branch.at(-1)!.hash));
+  await node.stop();
+  const foreign = await startNode({ peers: [port], genesis: genesisText(MAGIC + 1) });
+  const refused = () => foreign.counted('potoroo_byron_network_ended_total', { with: 'node' });
+  await until('the refusal of another network', async () => (await refused()) > 0);
+  assert.equal((await foreign.storage.ask('tips', {})).tip.blockNumber, 0n);
+  await foreign.stop();
 }
 
 const programs = { gouroboros: buildGouroboros(), pallas: buildPallas() };

@@ -1,4 +1,3 @@
-// @every-node: they differ in the code cache, the kernels' build and what libp2p needs
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -52,7 +52,7 @@ async function metric(number: number, name: string): Promise<number> {
 const run = (...parameters: string[]) => potoroo(...parameters, '--dir', network.directory);
 
 /** Runs a command that sends a transaction, and waits for its commit. */
-function commit(...parameters: string[]): Promise<{ hash: string; height: number; fee: number }> {
+function commit(...parameters: string[]): Promise<{ hash: string; height: number; fee: string }> {
   return network.json(...parameters, '--wait');
 }
 
@@ -84,7 +84,7 @@ describe('transactions', { timeout: LIMIT_MS, concurrency: true }, () => {
     assert.match(stderr, /TX_REFUSED.*code 67: ACTOR_NOT_PAUSED/);
 
     const { height, fee } = await commit('validator', 'pause', key);
-    assert.equal(fee, 10_000);
+    assert.equal(fee, '10000');
     assert.equal(await status(), `paused at ${height}`);
     await network.reaches(await network.advanceTo(height + 4));
     const { val_set_hash, next_val_set_hash } = await header(height);

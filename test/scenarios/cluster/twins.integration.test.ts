@@ -13,7 +13,7 @@ import { SweepNetwork } from '#test/crashes/kill-sweep/network.ts';
 import { Follower } from '#test/crashes/kill-sweep/statements.ts';
 import { openSql } from '#test/support/checks/chain-audit.ts';
 import { loadKeysOf } from '#test/support/checks/load.ts';
-import { potoroo, until } from '#test/support/command.ts';
+import { potoroo, potorooJson, until } from '#test/support/command.ts';
 import { createNode, type TestNode } from '#test/support/networks/test-node.ts';
 
 /** The round timeout. Rounds fail until the twins lead one. */
@@ -30,6 +30,8 @@ before(async () => {
   stage = await SweepNetwork.open({ timeoutMs: TIMEOUT_MS, awaitsDoubleSign: true });
   const { network, victim } = stage;
   const home = twinHome('twin');
+  // Its operator wrongly confirms that there is no other signer.
+  await potorooJson('signer', 'accept', '--home', home, '--sole-signer', '--unsigned-from', '1');
   const status = { ...victim, home, log: join(home, 'node.log') };
   twin = createNode('shared', { status, note: console.error, changed: () => undefined });
   await Promise.all([network.control('start', 1), twin.start()]);

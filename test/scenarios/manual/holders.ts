@@ -17,7 +17,7 @@ async function balanceChanges(network: LocalNetwork, address: string): Promise<R
   const query = codeBlocks('docs/reference/accounts.md', 'sql').get('Keep accounts')!;
   const sql = openSql(network.node(1).psql_url!);
   const rows = await sql.unsafe(query.replace('ADDRESS', address)).finally(() => sql.end());
-  const { balance } = await network.query<{ balance: number }>(1, '/v1/query/balance', { address });
+  const { balance } = await network.query<{ balance: string }>(1, '/v1/query/balance', { address });
   assert.equal(
     rows.reduce((sum, { upokt }) => sum + BigInt(upokt), 0n),
     BigInt(balance),
@@ -48,7 +48,7 @@ export async function holdReferendum(network: LocalNetwork): Promise<void> {
   const reader = new Reader(network, 'voter', STAKE_AND_VOTE);
   const address = await reader.takeKey(2, 'bob');
   await reader.paste(`potoroo stake delegate bob "$VALIDATOR" 30000pokt
-potoroo account send bob "$VALIDATOR" 1pokt --allow ADDRESS_OF_VALIDATOR`);
+potoroo account send bob "$VALIDATOR" 1pokt`);
   await reader.follow('Submit a referendum');
   await Promise.all([
     reader.paste('potoroo referendum vote validator 1 yes --validator --home localnet/node-1 --wait'),

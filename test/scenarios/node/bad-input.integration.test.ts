@@ -195,7 +195,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     await refused(bytes, 95, 'TX_COMMITTED');
     await refused(twin, 95, 'TX_COMMITTED');
     // Only the first of the two is in the chain.
-    assert.equal((await post(node, '/v1/query/balance', { address: toHex(first.to) })).body.balance, 25_000);
+    assert.equal((await post(node, '/v1/query/balance', { address: toHex(first.to) })).body.balance, '25000');
   });
 
   it('is rejected if the balance does not cover it together with the pending ones', async () => {
@@ -203,7 +203,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     const to = addressOf(publicKeyOf(poor));
     const balance = async () => (await post(node, '/v1/query/balance', { address: toHex(to) })).body.balance;
     await submit(encodeRaw(await payment({ amount: '25000', to })));
-    await until('the funds', async () => (await balance()) === 25_000);
+    await until('the funds', async () => (await balance()) === '25000');
     await nextBlock();
     const each = async (): Promise<Uint8Array> => encodeRaw(await payment({ amount: '1' }, poor));
     const batch = await Promise.all([each(), each(), each(), each()]);
@@ -216,7 +216,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     );
     assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* need 30003\.$/);
     await commitPending();
-    assert.equal(await balance(), 25_000 - 2 * (SEND_FEE_UPOKT + 1));
+    assert.equal(await balance(), String(25_000 - 2 * (SEND_FEE_UPOKT + 1)));
     await refused(batch[3]!, 41, 'INSUFFICIENT_FUNDS');
   });
 });

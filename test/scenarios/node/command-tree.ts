@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { A } from '#actors/pocket/utility/testing/holders.ts';
 import { toHex } from '#chain/encoding/hex.ts';
-import { ALLOWED_CODES } from '#cli/client/review/options.ts';
 import { program } from '#cli/program.ts';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { runCommandWith } from '#cli/testing/in-process.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
 import { type KeyInfo, listKeys } from '#keys/keystore.ts';
@@ -97,15 +97,12 @@ function linesOf(command: Command, files: Readonly<Record<string, string>>): str
   });
   if (!/@|pokt/.test([...operands, ...options].join())) return [];
   const extras = EXTRAS.filter(([pattern]) => pattern.test(title)).map(([, words]) => words);
-  // A refusal would hide the message that the line builds.
-  const allowed = has('--allow-failure') ? ['--allow-failure --allow', ALLOWED_CODES.join()] : [];
   const line = [
     title,
     ...operands,
     ...extras,
     ...options,
-    ...['--generate-only', '--json'].filter(has),
-    ...allowed,
+    ...['--generate-only', '--json', '--allow-failure'].filter(has),
   ].join(' ');
   return has('--group') ? [line, `${line} --group @bob`] : [line];
 }
@@ -124,6 +121,9 @@ function spell(line: string, keys: readonly KeyInfo[], isFriendly: boolean): str
 async function outcomeOf(words: readonly string[]): Promise<string> {
   const cwd = temporaryDirectory();
   const { code, stdout, stderr } = await runCommandWith({ cwd }, words);
+  // A refusal would hide the message that the line builds.
+  if (words.includes('--allow-failure') && !words.includes('--allow') && stderr.includes('If you mean it'))
+    return outcomeOf([...words, ...suggestedOptions(stderr).split(' ')]);
   if (code !== 0) return /^error .*/m.exec(stderr)![0].replace(/height \d+( \(.*?\))?/g, 'height');
   if (words.includes('--generate-only')) assert.match(stderr, /^(?:the fee|the cost|fees) /m, 'it has a forecast');
   const varying = /nonce|bytes|height|time|until|proof|hash|sha256|changed/;

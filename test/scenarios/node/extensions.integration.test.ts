@@ -1,4 +1,3 @@
-// @every-node: they differ in their hooks for modules
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { stakedEntry } from '#actors/pocket/utility/testing/fixtures.ts';
 import { A, ALICE, B, BOB, holderGenesis, POKT, REFERENDUM } from '#actors/pocket/utility/testing/holders.ts';
 import { parseTokens } from '#api/text/amounts.ts';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { runCommand } from '#cli/testing/in-process.ts';
 import { createHome } from '#config/home.ts';
 import { createKey } from '#keys/keystore.ts';
@@ -149,7 +150,7 @@ test('a delegator is told what would keep it from leaving, and pays for no amoun
 test('status and an export say what control of the network costs, which an allow list does not change', async () => {
   assert.match(
     (await potoroo('status', '--home', layout.home)).stdout,
-    /150\d\d POKT .* a third.*\n.* 600\d\d POKT .* alone, and 90\d{3} POKT/,
+    /15,0\d\d POKT .* a third.*\n.* 60,0\d\d POKT .* alone, and 90,\d{3} POKT/,
   );
   const file = join(layout.home, 'exported.json');
   const command = [
@@ -218,7 +219,7 @@ test('an amount that a pending delegation covers is not taken for all of it', as
 test('a list is not refused for a cost that it may never have', async () => {
   const tryList = (...rows: string[]) =>
     run(
-      `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --allow DELEGATOR_STRANDED --journal ${layout.home}/payments`,
+      `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --allow DELEGATOR_STRANDED:${ALICE.hex} --journal ${layout.home}/payments`,
     );
   const to = addressToBech32('7'.repeat(40));
   const fees = parseTokens(/^fees +(.+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);
@@ -238,7 +239,8 @@ test('a list meets the hazards of a single payment, and those of its columns, wi
   }
   assert.match(await run(`${send} --yes --max-fee 1upokt`, 1), /^error TX_REFUSED: .*rejected.*MAX_FEE_EXCEEDED/m);
   assert.equal(await client.balance(ALICE.hex), balance);
-  await run(`${send} --dry-run --allow PAYMENTS_MEMO_IGNORED,ADDRESS_UNKNOWN,ADDRESS_UNSPENDABLE`);
+  const refusal = await run(`${send} --dry-run --allow PAYMENTS_MEMO_IGNORED,ADDRESS_UNKNOWN,ADDRESS_UNSPENDABLE`, 1);
+  await run(`${send} --dry-run ${suggestedOptions(refusal)}`);
 });
 
 test('a statement of one date has that day, and fits a terminal', async () => {

@@ -60,7 +60,10 @@ test('a 2-of-3 group owns a network, works as in docs/hold/groups.md, and one me
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
   assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
-    assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
+    assert.rejects(client.send(key, message, { allow: ['OWNER_CHANGE', 'TX_REFUSED'] }), {
+      code: 'TX_REFUSED',
+      message: reason,
+    });
 
   const proposed =
     await paste(`potoroo governance change-parameter alice message_send_fee 20000upokt --group "$GROUP" --wait

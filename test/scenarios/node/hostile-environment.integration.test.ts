@@ -118,7 +118,7 @@ test('a validator keeps voting in a hostile environment', async (t) => {
   const urls = () => ({ rpc_url: read(layout.rpcAddress), metrics_url: read(layout.metricsAddress) });
   const get = <T>(path: string) => retryUntil(path, () => fetchJson<T>(urls().rpc_url + path));
   const commits = async (blocks: number) => {
-    const transfer = messages.send({ from: key.address, to: 'ab'.repeat(20), amount: 1n });
+    const transfer = messages.send({ from: key.address, to: new Uint8Array(20).fill(0xab), amount: 1n });
     for (let sent = 0; sent < blocks; sent++) await new Client(urls().rpc_url).send(signerFromKey(key.seed), transfer);
   };
   const actors = async () => (await get<{ actors: ActorStats[] }>('/v1/node/actors')).actors;

@@ -82,7 +82,7 @@ describe('a proof from a running node', () => {
         (one: { address: string }) => one.address === account,
       );
       assert.match(stdout, new RegExp(`^(height \\d+: ${amount} uPOKT\\n){3}$`));
-      const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
+      const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
       const options = ['--allowJs', '--checkJs', '--strict', '--module', 'nodenext', '--target', 'es2023', '--noEmit'];
       await outputOf([process.execPath, tsc, ...options, '--types', 'node', '--ignoreConfig', path], { cwd: ROOT });
     } finally {

@@ -15,7 +15,7 @@ import { prepareNetwork } from '#local-network/setup/network.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { ONE_THREAD_BIN, potorooJson, until } from '#test/support/command.ts';
 import { editGenesis, setConfig } from '#test/support/edit-config.ts';
-import { MovedSigner, NOBODY } from '#test/support/faults/moved-signer.ts';
+import { MovedSigner } from '#test/support/faults/moved-signer.ts';
 import { fetchJson, fetchText } from '#test/support/http.ts';
 import { RunningCommand, RunningProcess } from '#test/support/running-command.ts';
 
@@ -119,7 +119,8 @@ describe('a validator with a remote signer', () => {
 
   it('is refused by a signer that does not allow it, until it does', async () => {
     assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C shuts it down gracefully');
-    await signer.serve(NOBODY).waitForOutput(/refused a node that is not listed in --allow/);
+    const { peer_id: another } = await potorooJson('signer', 'id', '--home', signer.home.home);
+    await signer.serve(another).waitForOutput(/refused a node that is not listed in --allow/);
     const before = await height();
     await sleep(WATCH_MS);
     assert.equal(await height(), before);
@@ -145,8 +146,8 @@ describe('a validator with a remote signer', () => {
     const home = join(directory, 'standby');
     const { remote, peer_id: ownId } = await potorooJson('signer', 'status', '--home', node.home);
     await potorooJson('init', '--home', home, '--join', urlOf(''), '--unencrypted');
+    const { peer_id: standbyId } = await potorooJson('signer', 'id', '--home', home);
     setConfig(homeLayout(home), { signer: { remote } });
-    const { peer_id: standbyId } = await potorooJson('signer', 'status', '--home', home);
     await signer.process.end();
     signer.serve(`${ownId},${standbyId}`);
     await commits(2);

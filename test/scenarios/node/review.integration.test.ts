@@ -1,21 +1,33 @@
 /** Every hazard with every way of sending it, and every command that can sign, on one node. */
 
 import assert from 'node:assert/strict';
-import { chmodSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { ed25519 } from '@noble/curves/ed25519.js';
 import { stakedEntry, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
 import { A, ALICE, B, BOB, holderGenesis, OWNER, POKT, REFERENDUM } from '#actors/pocket/utility/testing/holders.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { ALLOWED_CODES } from '#cli/client/review/options.ts';
 import { program } from '#cli/program.ts';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { runCommandWith } from '#cli/testing/in-process.ts';
 import { createHome } from '#config/home.ts';
 import { createKey } from '#keys/keystore.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { titleOf, withDescendants } from '#scripts/docs/cli.ts';
-import { Client, messages, reviewMessage, signerFromKey } from '#sdk/client.ts';
+import {
+  Client,
+  type HazardOptions,
+  messages,
+  parseTransactionFile,
+  reviewMessage,
+  type Signer,
+  signerFromKey,
+  signTransaction,
+  type UnsignedTransaction,
+} from '#sdk/client.ts';
 import { startRewritingProxy } from '#test/support/faults/rewriting-proxy.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { startHome } from './start-home.ts';
@@ -70,7 +82,8 @@ before(async () => {
     );
   const stake = { actorType: 'servicer', amount: 15_000n * POKT, chains: ['0001'], serviceUrl: URL } as const;
   await client.send(
-    signerFromKey(OWNER.seed),
+    // `signerFromKey` would make the account one of this program's own.
+    { publicKey: OWNER.publicKey, sign: (bytes) => ed25519.sign(bytes, OWNER.seed) },
     messages.stake({ ...stake, publicKey: CAROL.publicKey, signer: OWNER.hex, output: OWNER.hex }),
   );
   // Referenda 1 and 2 pass, and set the same parameter.
@@ -113,8 +126,19 @@ function save(text: string, extension = 'json'): string {
   return path;
 }
 
-const ALLOW_ALL = `--allow ${ALLOWED_CODES.join()}`;
-const generate = async (line: string) => save(await succeed(`${line} --generate-only --allow-failure ${ALLOW_ALL}`));
+/** Adds the options that the command suggests, if it stops. */
+async function allowing(line: string): Promise<string> {
+  const { code, stdout, stderr } = await run(line);
+  return code === 0 ? stdout : succeed(`${line} ${suggestedOptions(stderr)}`);
+}
+
+/** Several ways of sending take the same file. */
+const generated = new Map<string, string>();
+async function generate(line: string): Promise<string> {
+  if (!generated.has(line)) generated.set(line, save(await allowing(`${line} --generate-only --allow-failure`)));
+  return generated.get(line)!;
+}
+
 const sendMany = (row: string) =>
   `account send-many alice ${save(`to,amount\n${row}`, 'csv')} --yes --journal ${layout.home}/payments`;
 
@@ -126,6 +150,34 @@ async function assertRefused(hazard: string, line: string, typed?: string): Prom
   if (!line.includes('--dry-run')) assert.equal(stdout, '', line);
 }
 
+/** A code alone does not allow what the command line does not show, unless the hazard has no subject. */
+const alone = (hazard: string): string => (/^TX_REFUSED|_NOT_EXECUTABLE/.test(hazard) ? '' : ` --allow ${hazard}`);
+
+/** The library refuses the message of a command, and gets as far as the signer with the allowances of its error. */
+async function assertLibraryRefuses(
+  hazard: string,
+  line: string,
+  sign: (transaction: UnsignedTransaction, signer: Signer, options: HazardOptions) => Promise<unknown>,
+): Promise<void> {
+  const file = JSON.parse(readFileSync(await generate(line), 'utf8'));
+  const { publicKey } = [ALICE, BOB, CAROL].find(({ hex }) => hex === file.signer)!;
+  const signer = { publicKey, sign: () => Promise.reject(new Error('signed')) };
+  const attempt = (options: HazardOptions) =>
+    sign(parseTransactionFile(file), signer, options).then(assert.fail as never, (error) => error);
+  const { data } = await attempt({});
+  assert.ok(
+    data?.hazards.some(({ code }: { code: string }) => code === hazard),
+    line,
+  );
+  const allowed = await attempt({ allow: data.allow });
+  // `prepare` names no failure.
+  assert.equal(
+    (allowed.data ? await attempt({ allow: [...data.allow, 'TX_REFUSED'] }) : allowed).message,
+    'signed',
+    line,
+  );
+}
+
 const FORMS = ['', ' --wait', ' --json', ' --field hash', ' --generate-only', ' --allow PAYMENTS_REPEATED'];
 const WAYS = {
   async command(hazard: string, line: string) {
@@ -134,25 +186,36 @@ const WAYS = {
   dryRun: (hazard: string, line: string) => assertRefused(hazard, `${line} --dry-run`),
   async list(hazard: string, line: string) {
     const [to, amount] = line.split(' ').slice(3);
-    for (const form of ['', ' --json', ' --dry-run']) await assertRefused(hazard, sendMany(`${to},${amount}`) + form);
+    for (const form of ['', ' --json', ' --dry-run', alone(hazard)])
+      await assertRefused(hazard, sendMany(`${to},${amount}`) + form);
   },
   referendum: (hazard: string, line: string) => assertRefused(hazard, `${line} --referendum Title`),
   proposal: (hazard: string, line: string) => assertRefused(hazard, `${line} --group ${GROUP}`),
   async referendumFile(hazard: string, line: string) {
-    await assertRefused(hazard, `referendum submit alice Title ${await generate(line)} --yes`);
+    await assertRefused(hazard, `referendum submit alice Title ${await generate(line)} --yes${alone(hazard)}`);
   },
   async batch(hazard: string, line: string) {
     const other = await generate(`account send ${line.split(' ')[2]} bob 1upokt`);
-    await assertRefused(hazard, `tx batch ${other} ${await generate(line)} --yes`);
+    await assertRefused(hazard, `tx batch ${other} ${await generate(line)} --yes${alone(hazard)}`);
   },
-  offline: async (hazard: string, line: string) => assertRefused(hazard, `tx sign ${await generate(line)} --yes`),
+  async offline(hazard: string, line: string) {
+    await assertRefused(hazard, `tx sign ${await generate(line)} --yes${alone(hazard)}`);
+    await assertLibraryRefuses(hazard, line, (transaction, signer, options) =>
+      signTransaction(transaction, signer, undefined, options),
+    );
+  },
   async broadcast(hazard: string, line: string) {
-    const signed = await succeed(`tx sign ${await generate(line)} --yes ${ALLOW_ALL}`);
-    await assertRefused(hazard, `tx broadcast ${save(signed)}`);
+    const signed = await allowing(`tx sign ${await generate(line)} --yes`);
+    await assertRefused(hazard, `tx broadcast ${save(signed)}${alone(hazard)}`);
+    await assertLibraryRefuses(hazard, line, ({ message }, signer, options) => client.send(signer, message, options));
+    await assertLibraryRefuses(hazard, line, ({ message }, signer, options) => client.sign(signer, message, options));
+    await assertLibraryRefuses(hazard, line, async ({ message }, signer, options) =>
+      signTransaction(await client.prepare(message, options), signer),
+    );
   },
   async approval(hazard: string, line: string) {
-    const id = (await succeed(`${line} --group ${GROUP} --wait --field proposal ${ALLOW_ALL}`)).trim();
-    await assertRefused(hazard, `group approve bob ${GROUP} ${id} --yes`);
+    const id = (await allowing(`${line} --group ${GROUP} --wait --field proposal`)).trim();
+    await assertRefused(hazard, `group approve bob ${GROUP} ${id} --yes${alone(hazard)}`);
     await succeed(`group revoke alice ${GROUP} ${id} --wait`);
   },
 };
@@ -212,6 +275,7 @@ const CASES: readonly (readonly [hazard: string, line: string, ways: string])[] 
   ['OWNER_CHANGE', 'governance set-owners alice bob', `${GOVERNED} offline`],
   ['OWNER_CHANGE', 'governance change-parameter alice acl_owner bob', `${GOVERNED} offline`],
   ['PARAM_RISK', 'governance change-parameter alice missed_blocks_burn_percentage 100%', `${GOVERNED} offline`],
+  ['PARAM_RISK', 'governance change-parameter alice message_send_fee 100pokt', `${GOVERNED} offline`],
   ['PARAM_RISK', 'governance change-parameter alice referendum_blocks 1h', GOVERNED],
   ['ACTIVATION_UNSUPPORTED', 'governance feature alice burn_fee on 1010', GOVERNED],
   ['REFERENDUM_CONFLICT', 'referendum execute alice 2', STORED],
@@ -225,10 +289,11 @@ test('each hazard stops each way of sending it, until an option names it', async
     await t.test(`${hazard}: ${line}`, async () => {
       for (const way of ways.split(' ')) await WAYS[way as keyof typeof WAYS](hazard, line);
       const form = ways.includes('command') ? '' : ' --referendum Title';
-      assert.match(
-        (await run(`${line}${form} --generate-only --allow ${hazard}`)).stderr,
-        new RegExp(`^allowed ${hazard}: `, 'm'),
-      );
+      const isAllowedBy = async (options: string): Promise<boolean> =>
+        new RegExp(`^allowed ${hazard}: `, 'm').test((await run(`${line}${form} --generate-only ${options}`)).stderr);
+      assert.ok(await isAllowedBy(suggestedOptions((await run(`${line}${form} --generate-only`)).stderr)));
+      const isUnseen = /^PARAM_RISK|BY_NAME|_CONFLICT/.test(hazard) || line.startsWith('servicer edit');
+      assert.equal(await isAllowedBy(`--allow ${hazard}`), !isUnseen);
     });
   }
   // These need a second chain, or a voter who has left: see sdk/client/review/. Those of lists are tested with `send-many`.
@@ -246,6 +311,11 @@ test('a terminal asks, unless the command is told to ask nothing', async () => {
   await assertRefused('ADDRESS_UNKNOWN', sendMany(`${ERIN.hex},1pokt`), 'yes');
   await assertRefused('TX_REFUSED', 'stake undelegate alice validator 900pokt', 'yes');
   assert.doesNotMatch((await run(line)).stderr, /poto1/, 'a mistyped address must not be given a checksum');
+  for (const typo of [
+    `governance set-owners alice ${NEW}`,
+    `servicer stake alice 15000pokt 0001 ${URL} --output ${NEW}`,
+  ])
+    assert.ok(!(await run(`${typo} --generate-only`)).stderr.includes(toBech32(NEW, 'poto')), typo);
   assert.equal((await run(line, 'yes')).code, 0);
   assert.equal(await client.balance(ERIN.hex), POKT);
 });
@@ -257,12 +327,28 @@ test('what is known to be right meets no hazard', async () => {
       (to) => `account send alice ${to} 1pokt`,
     ),
     `servicer stake alice 15000pokt 0001 ${URL} --output bob`,
+    `servicer stake alice 15000pokt 0001 ${URL} --output ${toBech32(NEW, 'poto')}`,
     `servicer edit carol 15000pokt 0002 ${URL}`,
     `validator stake alice 14000pokt a.example.org:1 --operator ${toHex(DAVE.publicKey)}`,
     'stake undelegate alice Acme all',
     'governance change-parameter alice message_send_fee_owner bob --referendum Title',
   ])
     assert.deepEqual(JSON.parse(await succeed(`${line} --dry-run --json`)).hazards, [], line);
+});
+
+test("a list's allowance covers its rows until they are paid, and no other row", async () => {
+  const rows = [...'12345678'].map((digit) => `${digit.padStart(40, 'c')},1upokt`);
+  const send = (some: string[]) => `${sendMany(some.join('\n'))} --run set`;
+  const options = suggestedOptions((await run(send(rows))).stderr);
+  assert.match(options, /^--allow ADDRESS_UNKNOWN:set-of-8:\w+$/);
+  await assertRefused('ADDRESS_UNKNOWN', `${send([...rows, rows[0]!])} ${options}`);
+  // The unsigned file expires, which leaves a run with unpaid rows. One recipient becomes known meanwhile.
+  await succeed(`${send(rows)} ${options} --generate-only --valid-for 1 --output-dir ${layout.home}/unsigned`);
+  await succeed(`account send alice ${toBech32('1'.padStart(40, 'c'), 'poto')} 1upokt --wait`);
+  await network.advanceTo(Number(await client.height()) + 2);
+  await assertRefused('ADDRESS_UNKNOWN', `${send([...rows, `${NEW},1upokt`])} ${options}`);
+  await succeed(`${send(rows)} ${options}`);
+  assert.equal(await client.balance('8'.padStart(40, 'c')), 1n);
 });
 
 test('a signed file can be broadcast again, although its message would now fail', async () => {
@@ -273,10 +359,12 @@ test('a signed file can be broadcast again, although its message would now fail'
 });
 
 test('a program gets the same hazards', async () => {
-  const message = messages.send({ from: ALICE.hex, to: NEW, amount: 1n });
-  assert.deepEqual(await reviewMessage(client, message), []);
-  const [hazard] = await reviewMessage(client, message, { typedAddresses: [NEW] });
-  assert.deepEqual([hazard?.code, hazard?.address], ['ADDRESS_UNKNOWN', NEW]);
+  const to = 'c3d4'.repeat(10);
+  const message = messages.send({ from: ALICE.hex, to, amount: 1n });
+  const [hazard] = await reviewMessage(client, message);
+  assert.deepEqual([hazard?.code, hazard?.address], ['ADDRESS_UNKNOWN', to]);
+  assert.deepEqual(await reviewMessage(client, { ...message }), []);
+  assert.deepEqual(await reviewMessage(client, { ...message }, { typedAddresses: [to] }), [hazard]);
 });
 
 /** They open a key to store, show or move it, or to sign votes, relays or packets, which no user writes. */

@@ -22,7 +22,7 @@ test('on a network with its own token, signed texts pass through the client, fil
   assert.deepEqual(notation, { addressPrefix: 'acme', token: 'ACME' });
 
   const [signer, to] = [signerFromKey((await loadKey(network.layout.ownerKey)).seed), testKey(1).hex];
-  const message = messages.send({ from: signer.address, to, amount: 7n });
+  const message = messages.send({ from: signer.address, to: testKey(1).address, amount: 7n });
   const { hash } = await sendAsText(client, signer, message, 'Invoice: 1');
   const { value: change } = await client.balanceChanges({ address: to }).next();
   assert.deepEqual([change?.hash, change?.amount, change?.memo], [hash, 7n, 'Invoice: 1']);

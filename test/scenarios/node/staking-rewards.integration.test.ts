@@ -45,7 +45,7 @@ before(async () => {
   network = await startHome(layout);
   client = new Client(network.node(1).rpc_url);
   assert.match(
-    await run('stake delegate alice test 100acme --wait --allow VALIDATOR_BY_NAME'),
+    await run(`stake delegate alice test 100acme --wait --allow VALIDATOR_BY_NAME:${A.hex}`),
     /"test" is the validator (?:acme1|[0-9a-f]{40})/,
   );
 });

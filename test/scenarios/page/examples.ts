@@ -7,7 +7,9 @@ import { listClaims } from '#api/routes/relays/relays.ts';
 import { listReportCards, listReports } from '#api/routes/relays/services.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { loadKey } from '#keys/keystore.ts';
-import { Client, type LocalSigner, type Message, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
+import { prepareTransaction } from '#sdk/client/transactions/prepare.ts';
+import { signReviewed } from '#sdk/client/transactions/sign.ts';
+import { Client, type LocalSigner, type Message, messages, signerFromKey } from '#sdk/client.ts';
 import { setConfig } from '#test/support/edit-config.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
@@ -47,7 +49,7 @@ export function keyFileOf(network: TestNetwork, account: number): string {
   return join(network.directory, 'accounts', `${network.accounts[account]}.json`);
 }
 
-/** Sends a message, and waits for its block. @param key the index of a funded account, or a key file */
+/** Sends a message without a review, and waits for its block. @param key the index of a funded account, or a key file */
 export async function commit(
   network: TestNetwork,
   key: number | string,
@@ -56,7 +58,7 @@ export async function commit(
 ) {
   const { seed } = await loadKey(typeof key === 'string' ? key : keyFileOf(network, key));
   const [client, signer] = [new Client(network.node(1).rpc_url), signerFromKey(seed)];
-  const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
+  const signed = await signReviewed(await prepareTransaction(client, build(signer), { memo }), signer);
   return client.waitForCommit(await client.broadcast(signed));
 }
 

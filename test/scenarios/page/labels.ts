@@ -30,7 +30,10 @@ export async function testLabels(suite: TestContext, { network, open }: Site) {
   const signer = key.address;
   await commit(network, 0, ({ address }) => messages.send({ from: address, to: signer, amount: 100_000_000n }));
   const sign = async (message: Message, validForBlocks?: number) =>
-    signTransaction(await client.prepare(message, { validForBlocks }), key);
+    signTransaction(
+      await client.prepare(message, { validForBlocks, allow: ['VOTE_WITHOUT_STAKE', 'TX_REFUSED'] }),
+      key,
+    );
 
   async function succeed(message: Message): Promise<SignedTransaction> {
     const signed = await sign(message);

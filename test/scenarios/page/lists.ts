@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { parse } from 'csv-parse/sync';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { listBlocks } from '#api/routes/blocks.ts';
 import { getSupply } from '#api/routes/holders/accounts.ts';
+import { OWN_SERVICE } from '#local-network/setup/relays.ts';
 import { addressToBech32, type Message, messages } from '#sdk/client.ts';
 import { LIMIT_MS } from '#test/support/command.ts';
 import { commit } from './examples.ts';
@@ -99,6 +100,11 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
     messages.changeParameter({ signer: address, name: 'referendum_deposit', value: '1000000' }),
   );
   await commit(network, 0, () => messages.delegateStake({ signer, validator, amount: 1_000_000n }));
+  // Earlier tests have paid for this service. Without an owner, it would leave its list when idle, perhaps during a walk.
+  const adoption = await commit(network, network.status.governance!.owner, ({ address }) =>
+    messages.service({ signer: address, id: OWN_SERVICE, name: 'Own', computeUnits: 1n }),
+  );
+  assert.equal(adoption.error, '');
   for (let rows = 0; rows <= ROWS; rows++) await addRows();
   const batch = Array.from({ length: 30 }, () => messages.send({ from: signer, to: PARTY, amount: 1n }));
   await commit(network, 0, () => messages.batch({ signer, messages: batch }));
@@ -209,6 +215,40 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
       [['-2', 'transfer', addressToBech32(PAYEE), '"Order 2"']],
     );
   });
+
+  /** A finger need not take the focus from a field, and a slow click outlasts the list that it began on. */
+  const CLICKS: Record<string, (control: Locator) => Promise<void>> = {
+    'a quick click': (control) => control.click(),
+    'a slow click': (control) => control.click({ delay: 150 }),
+    'a tap that leaves the focus': (control) => control.dispatchEvent('click'),
+  };
+  for (const [name, click] of Object.entries(CLICKS)) {
+    await suite.test(`Export and Next use a filter that was only typed, after ${name}`, async (t) => {
+      const page = await open(t, `#/balances/${signer}`, { viewport: { ...PHONE, height: 500 } });
+      const next = page.getByRole('link', { name: 'Next', exact: true });
+      await next.waitFor();
+      await page.getByLabel('Memo').fill('Order 2');
+      await page.getByLabel('Counterparty').fill(addressToBech32(PAYEE));
+      const [download] = await Promise.all([page.waitForEvent('download'), click(page.getByText('Export CSV'))]);
+      const rows = parse<{ memo: string }>(readFileSync(await download.path()), { columns: true, bom: true });
+      assert.deepEqual(
+        rows.map(({ memo }) => memo),
+        ['Order 2'],
+      );
+      await page.locator('tbody tr:only-child', { hasText: 'Order 2' }).waitFor();
+
+      await page.evaluate((view) => location.assign(view), `#/balances/${signer}`);
+      await next.waitFor();
+      assert.equal(await page.getByText('1 row').count(), 0, 'the count was that of another filter');
+      await page.getByLabel('Counterparty').fill(addressToBech32(PARTY));
+      await click(next);
+      // Nobody has seen the first matches yet, so they come next.
+      await page.locator(`[data-place=""] .pager a[href*="${addressToBech32(PARTY)}"]`, { hasText: 'Next' }).waitFor();
+      await click(next);
+      await page.locator('tbody tr:last-child:nth-child(5)').waitFor();
+      assert.equal(await page.getByLabel('Counterparty').inputValue(), addressToBech32(PARTY));
+    });
+  }
 
   await suite.test('the export of all accounts adds up to their balances', async (t) => {
     const page = await open(t, '#/balances');

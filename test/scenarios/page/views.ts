@@ -11,7 +11,7 @@ import { DESKTOP, PHONE, type Site } from './site.ts';
 
 const screenshots = process.env.POTOROO_PICTURES ?? '';
 
-const axe = readFileSync(new URL('../../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
+const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
 export async function testViews(suite: TestContext, { network, url, open }: Site, examples: Examples, short: boolean) {
   const { results, holderHashes } = examples;

@@ -6,7 +6,6 @@ import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 import { callOf } from '#actors/pocket/gateway/testing/three-servicers.ts';
 import { cached, digestOf } from '#test/support/cache.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { postJson } from '#test/support/http.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { installPython } from '#test/support/python.ts';
@@ -65,5 +64,5 @@ function copyPrograms({ directory }: Fixture): string {
 }
 
 function runIn(cwd: string, program: string, ...parameters: string[]): void {
-  execFileSync(program, parameters, { cwd, env: withExtraCertificates(), stdio: ['ignore', 2, 2] });
+  execFileSync(program, parameters, { cwd, stdio: ['ignore', 2, 2] });
 }

@@ -8,10 +8,12 @@ const GUIDE = 'docs/develop/actors.md';
 const IMPORT = /'potoroo[/-]actors'/g;
 
 const MISUSE = `
-import { type ActorContext, defineActor, type Peer } from 'potoroo/actors';
+import { type ActorContext, type ActorSystem, defineActor, type Peer, supervise } from 'potoroo/actors';
 import { counter } from './protocol.js';
 
 export const emitted = (result: ReturnType<ActorContext<typeof counter>['emit']>): [boolean, void] => [result, result];
+export const started = (): Promise<ActorSystem> => supervise([]);
+export const own = (methods: Pick<ActorSystem, keyof ActorSystem & string>): ActorSystem => methods;
 // @ts-expect-error the amount is a number
 export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1' });
 // @ts-expect-error the request has no handler

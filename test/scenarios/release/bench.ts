@@ -18,14 +18,10 @@ export async function runBenchmark(bin: string, cwd: string, env = process.env):
 
 export async function checkBench({ project: { directory, run, shellEnv } }: Network): Promise<void> {
   const forms = { alone: ['--validators', '1'], '<b>running': ['--node', '1', '--from', 'alice', '--yes'] };
-  const browser = await launchBrowser();
-  try {
-    for (const [out, options] of Object.entries(forms)) {
-      await run(['potoroo', 'bench', ...LOAD, '--out', out, ...options], { ...shellEnv, ...NODE_ENVIRONMENT });
-      assert.equal(countCommitted(recordIn(directory, out)), TRANSFERS);
-      await checkReport(browser, join(directory, out, 'report.html'), [out]);
-    }
-  } finally {
-    await browser.close();
+  await using browser = await launchBrowser();
+  for (const [out, options] of Object.entries(forms)) {
+    await run(['potoroo', 'bench', ...LOAD, '--out', out, ...options], { ...shellEnv, ...NODE_ENVIRONMENT });
+    assert.equal(countCommitted(recordIn(directory, out)), TRANSFERS);
+    await checkReport(browser, join(directory, out, 'report.html'), [out]);
   }
 }

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeLayout } from '#config/home-layout.ts';
 import { readStatus } from '#local-network/files.ts';
-import { toHex } from '#sdk/client.ts';
+import { addressToBech32, toHex } from '#sdk/client.ts';
 import { seedsIn } from '#test/support/networks/account-seeds.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { step } from '#test/support/step.ts';
@@ -27,7 +27,7 @@ export async function checkBrowserPages(network: Network): Promise<void> {
     loadedBytes += content.length;
     response.setHeader('content-type', url!.endsWith('.js') ? 'text/javascript' : 'text/html').end(content);
   });
-  const browser = await launchBrowser();
+  await using browser = await launchBrowser();
   const open: OpenPage = async (name) => {
     loadedBytes = 0;
     const page = await browser.newPage();
@@ -38,16 +38,12 @@ export async function checkBrowserPages(network: Network): Promise<void> {
     assert.deepEqual(errors, []);
     return { result, loadedBytes };
   };
-  try {
-    await step("an esbuild page runs the manual's programs, and relays", () => checkManual(network, open));
-    await checkVitePages(network, open);
-  } finally {
-    await browser.close();
-  }
+  await step("an esbuild page runs the manual's programs, and relays", () => checkManual(network, open));
+  await checkVitePages(network, open);
 }
 
 async function checkManual({ project, client, genesisHash, layout }: Network, open: OpenPage): Promise<void> {
-  const to = 'a2'.repeat(20);
+  const to = addressToBech32('a2'.repeat(20));
   const gatewayHome = homeLayout(layout.home(readStatus(layout).relays!.gateway.node));
   const gatewayKey = toHex(seedsIn(gatewayHome.gatewayKeys)[0]!);
   const contents = `import { Client, signerFromKey } from 'potoroo/client';
@@ -100,7 +96,7 @@ globalThis.result = new Connection('${client.url}').height();`;
   });
 
   await step("a Vite page runs the README's example, subscribes and verifies a balance", async () => {
-    const to = 'a4'.repeat(20);
+    const to = addressToBech32('a4'.repeat(20));
     project.write('pay/pay.ts', readmeExample(project));
     const script = `import { Client } from 'potoroo-client';
 import { pay } from './pay.ts';

@@ -4,10 +4,9 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as library from '#sdk/client.ts';
 import { outputOf } from '#test/support/command.ts';
-import { ROOT } from '#test/support/pages.ts';
 import { step } from '#test/support/step.ts';
 import { CLIENT_TARBALL } from './build.ts';
-import { COMPILER_OPTIONS, type Project } from './project.ts';
+import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
 
 const INSTALLED = 'node_modules/potoroo-client';
 const MAX_PACKED_BYTES = 500_000;
@@ -49,6 +48,15 @@ export async function checkClientPackage(project: Project): Promise<void> {
     }
   });
 
+  await step('it names no disposal symbol, which some browsers lack', async () => {
+    for (const name of readdirSync(join(installed, 'lib')))
+      assert.doesNotMatch(
+        readFileSync(join(installed, 'lib', name), 'utf8'),
+        /Symbol\.(dispose|asyncDispose)|__using/,
+        name,
+      );
+  });
+
   for (const [module, moduleResolution] of [
     ['node16', 'node16'],
     ['esnext', 'bundler'],
@@ -63,8 +71,7 @@ export async function checkClientPackage(project: Project): Promise<void> {
       );
       const compilerOptions = { ...COMPILER_OPTIONS, noEmit: true, module, moduleResolution };
       write('commonjs/tsconfig.json', JSON.stringify({ compilerOptions, files }));
-      for (const compiler of ['typescript', 'typescript-native'])
-        await run(process.execPath, join(ROOT, 'node_modules', compiler, 'bin/tsc'));
+      await run(process.execPath, TSC);
     });
   }
 }

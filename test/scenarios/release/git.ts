@@ -4,7 +4,6 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { outputOf } from '#test/support/command.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
@@ -15,8 +14,7 @@ const BLOCKS = 3;
 
 export async function checkGit({ directory: scratch }: ScenarioContext): Promise<void> {
   const cwd = join(scratch, 'from-git');
-  const npm = (...words: string[]) =>
-    outputOf(['npm', ...words, '--prefer-offline', '--no-audit'], { cwd, env: withExtraCertificates() });
+  const npm = (...words: string[]) => outputOf(['npm', ...words, '--prefer-offline', '--no-audit'], { cwd });
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
 

@@ -7,7 +7,6 @@ import { devnetGenesis, newDevnetKey } from '#config/devnet.ts';
 import { encodeKeyFile } from '#keys/key-format.ts';
 import { version } from '#runtime/io/process/version.ts';
 import { outputOf } from '#test/support/command.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { findProgram } from '#test/support/programs.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
@@ -18,7 +17,7 @@ const OPTIONS = { encoding: 'utf8', timeout: 300_000 } as const;
 
 export async function checkDockerfile(): Promise<void> {
   if (reportMissing([])) return;
-  await outputOf([process.execPath, 'scripts/check/image.mjs'], { cwd: ROOT, env: withExtraCertificates() });
+  await outputOf([process.execPath, 'scripts/check/image.mjs'], { cwd: ROOT });
 }
 
 export async function checkImages({ directory: scratch }: ScenarioContext): Promise<void> {
@@ -53,6 +52,8 @@ export async function checkImages({ directory: scratch }: ScenarioContext): Prom
     ];
     for (const height of [2, 4]) {
       runNode(prepare, volumes);
+      // This founder's pod starts after the genesis time.
+      if (height === 2) runNode(['signer', 'accept', '--sole-signer', '--unsigned-from=1'], volumes);
       assert.match(runNode(['start', `--halt-height=${height}`], volumes), /HALT_HEIGHT_REACHED/);
       execFileSync('chgrp', ['-R', '1000', home]);
       execFileSync('chmod', ['-R', 'g+rwX', home]);

@@ -65,7 +65,10 @@ export async function startNetwork(project: Project, { defer, onFailure }: Scena
   const client = new Client(rpc_url);
   const funder = signerFromKey(seedsIn(layout.accounts)[0]!);
   const to = signerFromMnemonic(MNEMONIC).address;
-  await client.send(funder, messages.send({ from: funder.address, to, amount: 1_000_000n }));
+  await client.send(funder, messages.send({ from: funder.address, to, amount: 1_000_000n }), {
+    // The mnemonic is a published one.
+    allow: ['ADDRESS_UNSPENDABLE'],
+  });
   const genesisHash = createHash('sha256')
     .update(readFileSync(join(home, 'genesis.json')))
     .digest('hex');

@@ -1,7 +1,7 @@
 /** The programs of the manual and the examples, run in the project against its network. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { decodeTransaction, signerFromMnemonic } from '#sdk/client.ts';
+import { addressToBech32, decodeTransaction, signerFromMnemonic } from '#sdk/client.ts';
 import { followHttpGuide } from '#test/contracts/api/http-guide.ts';
 import { shellBlocks } from '#test/support/pages.ts';
 import { step } from '#test/support/step.ts';
@@ -29,7 +29,7 @@ console.log(count(readFileSync('localnet/node-1/genesis.json', 'utf8')), refused
     const script = `import { pay } from './manual-pay.js';
 import { readFileSync } from 'node:fs';
 const proto = readFileSync(new URL(import.meta.resolve('potoroo/proto/transaction.proto')), 'utf8');
-console.log(await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${'a1'.repeat(20)}'), proto.includes('message Transaction'));`;
+console.log(await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${addressToBech32('a1'.repeat(20))}'), proto.includes('message Transaction'));`;
     assert.equal(await runScript(script), '1000n true\n');
   });
 

@@ -2,13 +2,12 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { outputOf } from '#test/support/command.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT, readPage } from '#test/support/pages.ts';
 import { CLIENT_TARBALL } from './build.ts';
 
 const VITE = 'vite@8.4.6';
 const VITEST = 'vitest@5.1.2';
-export const TSC = join(ROOT, 'node_modules/typescript-native/bin/tsc');
+export const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 /** No types of the DOM, Node.js or other packages, and every declaration file is checked. */
 export const COMPILER_OPTIONS = {
   strict: true,
@@ -20,9 +19,9 @@ export const COMPILER_OPTIONS = {
 };
 export const NODE_TYPES = { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')] };
 
-/** What is large, or changed by other tests. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
+/** What is large, or changed by other tests. `dist/one-thread` stays, to show that it is not packed. */
 const NOT_COPIED =
-  /^(\.git|\.cache|localnet|release|(.*\/)?node_modules|operator\/dist|dist\/(actors|test|[\w-]+\/compiled))$/;
+  /^(\.git|\.cache|localnet|release|(.*\/)?node_modules|operator\/dist|dist\/(compile-cache|[\w-]+\/compiled))$/;
 
 /** Private files that a checkout may have: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];
@@ -74,10 +73,7 @@ export async function installProject(scratch: string): Promise<Project> {
   // The package `node` needs its install script. Potoroo must work with or without its own.
   project.write('package.json', JSON.stringify({ private: true, type: 'module', allowScripts: { node: true } }));
   const packages = [project.packed.tarball, CLIENT_TARBALL, VITE, VITEST, 'node@latest'];
-  await project.run(
-    ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages],
-    withExtraCertificates(),
-  );
+  await project.run(['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages]);
   await compilePrograms(project);
   return project;
 }

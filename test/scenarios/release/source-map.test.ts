@@ -1,3 +1,4 @@
+// @built: it reads a bundle's map
 import assert from 'node:assert/strict';
 import { SourceMap, type SourceMapping } from 'node:module';
 import { join } from 'node:path';

@@ -60,11 +60,16 @@ export class Extension {
   async install(): Promise<void> {
     while (this.accounts.length < 2)
       this.accounts.push(await this.#snap.call<Account>('keyring_createAccount', { options: {} }));
-    await this.#page.exposeFunction('extensionSign', (request: SignRequest) => this.#sign(request));
-    await this.#page.exposeFunction('extensionSession', () => ({
+    await this.installIn(this.#page);
+  }
+
+  /** Gives a tab the same wallet, from its next load. */
+  async installIn(page: Page): Promise<void> {
+    await page.exposeFunction('extensionSign', (request: SignRequest) => this.#sign(request));
+    await page.exposeFunction('extensionSession', () => ({
       sessionScopes: { [SCOPE]: { accounts: [`${SCOPE}:${this.accounts[this.#selected]!.address}`] } },
     }));
-    await this.#page.addInitScript(await bundleContentScript());
+    await page.addInitScript(await bundleContentScript());
   }
 
   async select(index: number): Promise<void> {

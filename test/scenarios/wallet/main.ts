@@ -20,8 +20,10 @@ import { leaveInGerman, stakeInGerman } from './german.ts';
 import { Holder } from './holder.ts';
 import { PAYING } from './paying.ts';
 import { RECONSIDERING } from './reconsidering.ts';
+import { REDRAFTING } from './redrafting.ts';
 import { LEAVING, STAKING } from './staking.ts';
 import type { Story } from './story.ts';
+import { WAITING } from './waiting.ts';
 
 const directory = temporaryDirectory();
 const mnemonic = createMnemonic();
@@ -88,5 +90,7 @@ test('a wallet in the browser', { skip }, async (t) => {
     await Promise.all([play(english, LEAVING), play(german, { 'a holder in German leaves': leaveInGerman })]);
     await play(english, EXPLORING);
     await play(english, RECONSIDERING);
+    await play(english, REDRAFTING);
+    await play(english, WAITING);
   });
 });

@@ -66,7 +66,7 @@ export const PAYING = {
     assert.equal(await client.balance(own), TEST_FUNDS_UPOKT);
   },
 
-  async 'mistakes are caught before the wallet is asked'({ holder, extension, network, second }: Story) {
+  async 'mistakes are caught before the wallet is asked'({ holder, extension, second }: Story) {
     const asked = extension.prompts.length;
     await holder.press('Pay');
     const mistakes = {
@@ -82,8 +82,8 @@ export const PAYING = {
       await holder.sees(error);
     }
     await holder.inspect('pay');
-    await holder.review({ Recipient: bech32(network.node(1).address), Amount: '1' });
-    await holder.sees('not delegated');
+    await holder.review({ Recipient: 'a1b2'.repeat(10), Amount: '1' });
+    await holder.sees('has no checksum');
     assert.ok(await holder.dialog.getByRole('button', { name: 'Sign and send' }).isDisabled());
     await holder.inspect('review');
     await holder.press('Close');

@@ -28,10 +28,7 @@ async function reviewPayment({ holder, second }: Story, amount: bigint): Promise
 
 /** Signs, and returns the first broadcast, which has not reached the node. Later ones pass. */
 async function signAndHold({ holder }: Story): Promise<Route> {
-  let hold!: (route: Route) => void;
-  const held = new Promise<Route>((resolve) => {
-    hold = resolve;
-  });
+  const { promise: held, resolve: hold } = Promise.withResolvers<Route>();
   await holder.page.route(BROADCASTS, hold, { times: 1 });
   await holder.press('Sign and send');
   return held;

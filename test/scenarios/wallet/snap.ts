@@ -7,7 +7,6 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type Context, createContext, runInContext } from 'node:vm';
 import { cached, digestOf } from '#test/support/cache.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 
 const PACKAGE = join(ROOT, 'test/scenarios/wallet/metamask');
@@ -16,7 +15,7 @@ const PACKAGE = join(ROOT, 'test/scenarios/wallet/metamask');
 export function installMetaMask(): string {
   return cached(`metamask-${digestOf(join(PACKAGE, 'package-lock.json'))}`, (cwd) => {
     for (const name of ['package.json', 'package-lock.json']) copyFileSync(join(PACKAGE, name), join(cwd, name));
-    const options = { cwd, env: withExtraCertificates() };
+    const options = { cwd };
     execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], options);
   });
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { scanRecords } from '#actors/pocket/consensus/io/journal-format.ts';
 import { entered, message, seeds, set, timeoutFor, vote } from '#actors/pocket/consensus/testing/four-validators.ts';
 import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
@@ -18,6 +17,7 @@ import {
 } from '#chain/consensus/consensus.ts';
 import { leaderOf } from '#chain/consensus/validators.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { GENESIS_MS } from '../kit/timeline.ts';
 import { Disk } from './node/disk.ts';
@@ -262,7 +262,7 @@ function contradictions(messages: readonly ConsensusMessage[]): string[] {
 
 test('nothing is double-signed, however often the signer and consensus crash and whatever peers send', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { minLength: 10, maxLength: 30 }), async (actions) => {
+    fc.property(fc.array(action, { minLength: 10, maxLength: 30 }), async (actions) => {
       const validator = await started();
       for (const one of actions) await perform(validator, one);
       assert.deepEqual(contradictions(validator.sent), []);

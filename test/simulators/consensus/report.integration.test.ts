@@ -7,7 +7,7 @@ import { formatProgress } from '../kit/progress.ts';
 import type { Tally } from './batch.ts';
 import { formatJson, formatSummary } from './report.ts';
 
-const RUN = fileURLToPath(new URL('./run.js', import.meta.url));
+const RUN = fileURLToPath(new URL('./run.ts', import.meta.url));
 const one: Tally = {
   seeds: 1,
   steps: 20,

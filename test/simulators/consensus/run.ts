@@ -21,7 +21,7 @@ try {
 /** @returns the exit code */
 async function run(args: SimulationArgs): Promise<number> {
   const tally = await runSeeds(args, {
-    module: new URL('./batch.js', import.meta.url),
+    module: new URL('./batch.ts', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

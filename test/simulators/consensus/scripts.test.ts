@@ -8,7 +8,7 @@ import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 
 /** The scripts are read from the sources, because the build does not copy them. */
-const directory = fileURLToPath(new URL('../../../../test/simulators/consensus/scripts', import.meta.url));
+const directory = fileURLToPath(new URL('./scripts', import.meta.url));
 const files = listDirectory(directory).filter((name) => name.endsWith('.txt'));
 /** SCRIPTS=rewrite replaces the expected outputs with the actual ones. */
 const rewrites = process.env.SCRIPTS === 'rewrite';

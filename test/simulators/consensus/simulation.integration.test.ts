@@ -60,7 +60,7 @@ test('the same seed gives the same run, in this process and in another one', () 
   const { digest } = simulate(scenario);
   assert.equal(simulate(scenario).digest, digest);
   assert.notEqual(simulate({ ...scenario, seed: 6 }).digest, digest);
-  const script = `import { simulate } from ${JSON.stringify(new URL('./scenario.js', import.meta.url).href)};
+  const script = `import { simulate } from ${JSON.stringify(new URL('./scenario.ts', import.meta.url).href)};
     console.log(simulate(${JSON.stringify(scenario)}).digest);`;
   const other = execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
   assert.equal(other.trim(), digest);

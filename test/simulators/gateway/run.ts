@@ -35,7 +35,7 @@ async function trace(args: GatewayArgs): Promise<number> {
 /** @returns the exit code */
 async function run(args: GatewayArgs): Promise<number> {
   const tally = await runSeeds<GatewayArgs, Tally>(args, {
-    module: new URL('./batch.js', import.meta.url),
+    module: new URL('./batch.ts', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

@@ -53,10 +53,7 @@ export class WideArea {
 
   /** Both directions have the same delay and bandwidth. @param from the index of a node */
   link(from: number, to: number): WideAreaLink {
-    const name = keyOf(from, to);
-    const link = this.#links.get(name) ?? this.#draw(Math.min(from, to), Math.max(from, to));
-    this.#links.set(name, link);
-    return link;
+    return this.#links.getOrInsertComputed(keyOf(from, to), () => this.#draw(Math.min(from, to), Math.max(from, to)));
   }
 
   /** Puts two nodes into one data centre. */

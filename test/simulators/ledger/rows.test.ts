@@ -36,20 +36,15 @@ import { CodedError } from '#runtime/errors.ts';
 import { addressUsesOf } from '#sdk/client/review/addresses.ts';
 import { estimateGrowth } from '#sdk/client/transactions/growth-estimate.ts';
 import { RandomSource } from '../kit/random-source.ts';
-import { scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { mover } from './tactics/moves.ts';
+import { EVERY_MESSAGE_RUNS } from './testing.ts';
 import { coldAddress, OWNER } from './world/cast.ts';
 import type { Chain, Executed } from './world/chain.ts';
 import type { World } from './world/world.ts';
 
 /** It is no validator, so its reward changes no bond. */
 const PROPOSER = toHex(coldAddress('proposer'));
-/** The first has IBC, and the second delegators and referenda. Later ones run only while a type has not succeeded. */
-const RUNS = Array.from({ length: 20 }, (_, n) => [
-  scenarioOf(14 + n, { strategy: 'messages', tactics: ['spray'], blocks: 130 }),
-  scenarioOf(7 + n, { strategy: 'rounding', tactics: ['delegate', 'referenda', 'spray'], blocks: 200 }),
-]).flat();
 /** A type that has succeeded is tried only this often, so that the time goes to those that rarely do. */
 const RETRY_BLOCKS = 8n;
 const SELF_FUNDED = messageTypes((row) => row.isSelfFunded);
@@ -98,7 +93,7 @@ function checkPowers({ message, chain, empty, block }: Trial): void {
   const before = powersAfter(empty, chain);
   for (const [address, after] of powersAfter(block, chain)) {
     const old = before.get(address) ?? { stake: 0n, isActive: false, delegated: 0n };
-    const stated = messagesRunBy(message)
+    const stated: PowerChange[] = messagesRunBy(message)
       .flatMap(powerChangesOf)
       .filter((change) => validatorsChangedBy(change).map(toHex).includes(address));
     const has = (...kinds: PowerChange['kind'][]) => stated.some(({ kind }) => kinds.includes(kind));
@@ -204,7 +199,7 @@ test("every row's traits agree with what the ledger does", async (t) => {
     for (const { type } of messagesRunBy(message)) succeeded.add(type);
   };
   const missing = () => messageTypes().filter((type) => !succeeded.has(type));
-  for (const [index, run] of RUNS.entries()) {
+  for (const [index, run] of EVERY_MESSAGE_RUNS.entries()) {
     if (index >= 2 && missing().length === 0) break;
     let move: ReturnType<typeof mover> | undefined;
     const failed = await simulate(run, (_, world) => {

@@ -27,7 +27,7 @@ async function run(args: LedgerArgs): Promise<number> {
   const { rules } = args;
   const catches = ({ check }: Failure): boolean => rules !== null && check === BROKEN_RULES[rules].caughtBy;
   const { seeds, failures } = await runSeeds<LedgerArgs, Tally>(args, {
-    module: new URL('./batch.js', import.meta.url),
+    module: new URL('./batch.ts', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

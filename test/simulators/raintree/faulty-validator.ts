@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Stream } from '@libp2p/interface';

@@ -38,32 +38,24 @@ function checkAllTargets(): void {
 }
 
 async function checkSockets(): Promise<void> {
-  const mesh = await SocketMesh.start(16, 'auto');
-  try {
-    const healthy = await mesh.broadcast(500_000);
-    console.log(JSON.stringify({ killed: 0, ...healthy }));
-    assert.ok(healthy.reached === 15 && healthy.leader_copies <= 8);
-    const faulty = await mesh.broadcast(500_000, 5);
-    console.log(JSON.stringify({ killed: 5, ...faulty }));
-    assert.equal(faulty.reached, 10);
-  } finally {
-    await mesh.stop();
-  }
+  await using mesh = await SocketMesh.start(16, 'auto');
+  const healthy = await mesh.broadcast(500_000);
+  console.log(JSON.stringify({ killed: 0, ...healthy }));
+  assert.ok(healthy.reached === 15 && healthy.leader_copies <= 8);
+  const faulty = await mesh.broadcast(500_000, 5);
+  console.log(JSON.stringify({ killed: 5, ...faulty }));
+  assert.equal(faulty.reached, 10);
 }
 
 /** The sender shares this process, so its memory counts too. */
 async function checkFloods(): Promise<void> {
-  const mesh = await SocketMesh.startPair();
+  await using mesh = await SocketMesh.startPair();
   const usedMb: number[] = [];
-  try {
-    for (let round = 1; round <= FLOOD_ROUNDS; round++) {
-      for (const input of [...BAD_INPUTS, ...HEAVY_BAD_INPUTS]) await sendBadInput(mesh.hosts[1]!, input);
-      assert.equal((await mesh.broadcast(1_000)).reached, 1);
-      usedMb.push(await measureMemoryMb());
-      console.log(`round ${round}: ${usedMb.at(-1)!.toFixed(1)} MB of heap and buffers`);
-    }
-  } finally {
-    await mesh.stop();
+  for (let round = 1; round <= FLOOD_ROUNDS; round++) {
+    for (const input of [...BAD_INPUTS, ...HEAVY_BAD_INPUTS]) await sendBadInput(mesh.hosts[1]!, input);
+    assert.equal((await mesh.broadcast(1_000)).reached, 1);
+    usedMb.push(await measureMemoryMb());
+    console.log(`round ${round}: ${usedMb.at(-1)!.toFixed(1)} MB of heap and buffers`);
   }
   assert.ok(usedMb.at(-1)! - usedMb[1]! < MAX_GROWTH_MB, 'memory grew');
 }

@@ -55,6 +55,10 @@ export class SocketMesh {
     await Promise.all(this.hosts.splice(0).map((host) => host.stop()));
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   /**
    * Broadcasts a random message at a new height, and waits until every live host has it.
    * @param kills how many hosts stop once the announcements are sent: those with the most children

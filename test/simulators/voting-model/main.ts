@@ -25,7 +25,7 @@ const REACHABLE: readonly Variant[] = [
 const LISTED_DIFFERENCES = 10;
 
 function missingFrom(others: ReadonlySet<string>, transitions: ReadonlySet<string>): string[] {
-  return [...transitions].filter((one) => !others.has(one)).slice(0, LISTED_DIFFERENCES);
+  return [...transitions.difference(others)].slice(0, LISTED_DIFFERENCES);
 }
 
 test("the signer's core and the model", async (t) => {

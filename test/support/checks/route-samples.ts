@@ -69,8 +69,10 @@ export async function routeSamples(
 
 function atPastHeight({ request }: Route, variants: Variants, height: number): Variants {
   if (!('height' in ((request as { shape?: object } | undefined)?.shape ?? {}))) return {};
+  // A hash names its block.
+  const ofAnyHeight = Object.entries(variants).filter(([, fields]) => !('hash' in fields));
   return Object.fromEntries(
-    Object.entries(variants).map(([name, fields]) => [`${name} at a past height`.trim(), { ...fields, height }]),
+    ofAnyHeight.map(([name, fields]) => [`${name} at a past height`.trim(), { ...fields, height }]),
   );
 }
 
@@ -107,6 +109,7 @@ function stateRequests({ validator }: Chain): Record<string, Variants> {
     ...each('query', 'address app servicer fisherman validator gateway group', { '': { address: validator } }),
     ...each('query', 'apps servicers fishermen validators gateways', { '': {}, ascending: { sort: 'asc' } }),
     ...each('query', 'param param_history', { '': { param_name: 'message_send_fee' } }),
+    'query/recipient': { '': { text: HOLDER }, absent: { text: NOBODY } },
     'query/account_balances': { '': { addresses: [HOLDER, NOBODY, validator] } },
     'query/delegations': {
       'of a delegator': { delegator: HOLDER },

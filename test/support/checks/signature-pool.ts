@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { sumMetric } from '#load/observer/exposition.ts';
-import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import { Client, fromHex, messages, signerFromKey } from '#sdk/client.ts';
 import { until } from '../command.ts';
 import { fetchJson, fetchText } from '../http.ts';
 
@@ -26,7 +26,7 @@ export async function commitBatch(
   least = BATCH_TRANSFERS,
 ): Promise<number> {
   const [client, signer] = [new Client(rpc_url), signerFromKey(seed)];
-  const transfer = messages.send({ from: signer.address, to: BATCH_RECIPIENT, amount: 1n });
+  const transfer = messages.send({ from: signer.address, to: fromHex(BATCH_RECIPIENT), amount: 1n });
   const signed = await Promise.all(Array.from({ length: BATCH_TRANSFERS }, () => client.sign(signer, transfer)));
   const raw_hex_bytes = signed.map(({ bytes }) => bytes);
   const answer = JSON.stringify(await fetchJson(`${rpc_url}/v1/client/broadcast_txs_sync`, { raw_hex_bytes }));

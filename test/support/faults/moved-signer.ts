@@ -1,16 +1,11 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
-import { refusingPort } from '#runtime/testing/refusing-port.ts';
-import { BIN, potoroo } from '../command.ts';
+import { BIN, potoroo, potorooJson } from '../command.ts';
 import { editConfig } from '../edit-config.ts';
 import { RunningProcess } from '../running-command.ts';
 
-/** A peer ID that no node has. */
-export const NOBODY = '12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';
-
 interface SignerStatus {
-  readonly peer_id: string;
   readonly verdict: string;
   readonly height: number;
 }
@@ -19,6 +14,14 @@ async function statusIn({ home }: HomeLayout): Promise<SignerStatus> {
   const { stdout, stderr } = await potoroo('signer', 'status', '--home', home, '--json');
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout);
+}
+
+/** For a node that has never run. */
+async function moveEmptyRecord(from: HomeLayout, to: HomeLayout): Promise<void> {
+  const file = join(to.home, 'record.json');
+  await potorooJson('signer', 'export', '--home', from.home, '--out', file);
+  await potorooJson('signer', 'import', file, '--home', to.home, '--yes');
+  rmSync(from.signer, { recursive: true });
 }
 
 /** A node's signer, moved to its own process and home. */
@@ -46,16 +49,13 @@ export class MovedSigner {
     for (const name of ['config.json', 'genesis.json', 'keys']) {
       cpSync(join(node.home, name), join(home.home, name), { recursive: true });
     }
-    // A node that has never run has no signer directory.
-    if (existsSync(node.signer)) renameSync(node.signer, home.signer);
+    if (existsSync(join(node.signer, 'record'))) renameSync(node.signer, home.signer);
+    else await moveEmptyRecord(node, home);
     rmSync(node.validatorKey);
-    const useSigner = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
-    // Any address will do until the node's peer ID is known.
-    useSigner(`/ip4/127.0.0.1/tcp/${await refusingPort()}/p2p/${NOBODY}`);
-    const signer = new MovedSigner(home, (await statusIn(node)).peer_id, bin);
+    const signer = new MovedSigner(home, (await potorooJson('signer', 'id', '--home', node.home)).peer_id, bin);
     const [address, port] = await signer.process.waitForOutput(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
     signer.#port = port!;
-    useSigner(address);
+    editConfig(node, (config) => ({ ...config, signer: { remote: address } }));
     return signer;
   }
 

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import { type GossipsubOpts, gossipsub, StrictNoSign } from '@libp2p/gossipsub';
 import { identify } from '@libp2p/identify';
 import { noise } from '@libp2p/noise';

@@ -51,8 +51,7 @@ export abstract class NetworkView {
 
   client(number: number): NodeClient {
     const url = this.node(number).rpc_url;
-    if (!this.#clients.has(url)) this.#clients.set(url, new NodeClient(url, { connections: 16 }));
-    return this.#clients.get(url)!;
+    return this.#clients.getOrInsertComputed(url, () => new NodeClient(url, { connections: 16 }));
   }
 
   /** The addresses of the funded accounts. */

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runLocalnet } from '#cli/commands/localnet/run.ts';
 import { reportError } from '#cli/terminal/terminal.ts';
 import type { ChaosMode } from '#local-network/chaos/plan.ts';
+import { entryUrl } from '#runtime/built.ts';
 
 const [directory, ...options] = process.argv.slice(2);
 const given = (name: string): string | undefined =>
@@ -17,7 +18,7 @@ try {
     load: undefined,
     chaos: mode === undefined ? undefined : { mode: mode as ChaosMode, seed: Number(given('--seed')) },
     json: options.includes('--json'),
-    script: fileURLToPath(new URL('./stand-in-node.js', import.meta.url)),
+    script: fileURLToPath(entryUrl('./stand-in-node', import.meta.url)),
   });
 } catch (error) {
   process.exitCode = reportError(error);

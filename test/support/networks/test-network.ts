@@ -205,6 +205,10 @@ export class TestNetwork extends NetworkView {
     this.#publish();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   #place(status: NodeStatus, mode: Mode): void {
     const note = (text: string): void => {
       this.exits.push(text);

@@ -134,7 +134,8 @@ export class StandInNode {
       const sessions = [{ application: toHex(this.application.address), service: '0021' }];
       return { session_height: start, num_session_blocks: 10, sessions, total_sessions: 1, ...PAGE };
     }
-    if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
+    if (path === '/v1/query/account')
+      return { address: request.address, coins: [{ amount: '1000000000', denom: 'upokt' }] };
     if (path === '/v1/query/claims') return { claims: [], total_claims: 0, ...PAGE };
     if (path === '/v1/query/report_cards') return { report_cards: [], total_report_cards: 0, ...PAGE };
     if (path === '/v1/query/servicer') return this.#actor(this.delegate, '', 'servicer');
@@ -164,8 +165,8 @@ export class StandInNode {
     });
   }
 
-  #session({ app_address, chain, session_height }: { app_address: string; chain: string; session_height: number }) {
-    const height = session_height === 0 ? this.height + 1 : session_height;
+  #session({ app_address, chain, session_height }: { app_address: string; chain: string; session_height?: number }) {
+    const height = session_height ?? this.height + 1;
     const start = height - (height % 10);
     if (start > this.height + 1) return failure('SESSION_UNKNOWN');
     if (app_address !== toHex(this.application.address) || this.unstakedServices.test(chain)) {

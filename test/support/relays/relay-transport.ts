@@ -35,7 +35,9 @@ export async function startSender(
   { config = {}, ...options }: SenderOptions = {},
 ): Promise<{ sender: BatchSender; route: Route }> {
   const api = new NodeApi({ url: world.node.url, address_file: '' });
-  const sessions = { current: (application: string, service: string) => fetchSession(api, application, service, 0n) };
+  const sessions = {
+    current: (application: string, service: string) => fetchSession(api, application, service, undefined),
+  };
   const parsed = gatewayConfigSchema.parse(config);
   const defaults = { maxUnits: () => parsed.max_compute_units, random: systemRandom, guard: async () => true };
   const sender = new BatchSender({ ...defaults, config: parsed, sessions, ...options });

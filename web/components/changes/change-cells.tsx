@@ -1,6 +1,7 @@
 import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
+import { formatAmount } from '../../data/network-text.ts';
 import { reasonName } from '../../text/message.ts';
-import { Address, Amount, ChainText, formatAmount } from '../values.tsx';
+import { Address, Amount, ChainText } from '../values.tsx';
 
 export function Reason({ reason, detail }: Pick<BalanceEntry, 'reason' | 'detail'>) {
   return (

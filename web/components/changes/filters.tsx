@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
-import { currentRoute } from '../../data/location.ts';
+import { currentRoute, replaceRoute } from '../../data/location.ts';
 import { parseRoute, toHref } from '../../data/route.ts';
 import { MESSAGE_TYPES, messageName, reasonName } from '../../text/message.ts';
 
@@ -29,7 +29,10 @@ export function Filters() {
   const { view, id, params } = currentRoute.value;
   const onChange = (event: Event): void => {
     const { name, value } = event.currentTarget as HTMLInputElement;
-    location.replace(toHref(view, id, { ...parseRoute(location.hash).params, [name]: value, changes: undefined }));
+    const shown = parseRoute(location.hash);
+    // A field also loses the focus when its view is left.
+    if (shown.view !== view || shown.id !== id) return;
+    replaceRoute(toHref(view, id, { ...shown.params, [name]: value, changes: undefined }));
   };
   return (
     <div class="filters">

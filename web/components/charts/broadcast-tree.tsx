@@ -1,9 +1,9 @@
 import type { TreeBroadcast, TreeBroadcasts } from '#api/routes/diagnostics.ts';
 import { nameOf } from '../../data/labels.ts';
+import { formatAddress } from '../../data/network-text.ts';
 import { toHref } from '../../data/route.ts';
 import { layOutTree, type PositionedNode } from '../../data/tree-layout.ts';
 import { escapeInvisible } from '../../text/format.ts';
-import { formatAddress } from '../values.tsx';
 
 /** Sizes in pixels. Four columns fit a phone. */
 const BOX = { width: 70, height: 34 };

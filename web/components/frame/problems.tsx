@@ -1,8 +1,9 @@
 import { listProblems, type Problem } from '#actors/pocket/rpc/core/health/advice.ts';
 import { blocks, freshness, health, refusal } from '../../data/live.ts';
+import { formatAddress } from '../../data/network-text.ts';
 import { capitalize, formatNumber, shortenBech32 } from '../../text/format.ts';
 import { fieldName } from '../../text/message.ts';
-import { Address, formatAddress, Height, Time } from '../values.tsx';
+import { Address, Height, Time } from '../values.tsx';
 
 /** Says at the top of every view if it does not show the present. The operator also gets the node's problems. */
 export function Problems({ isForOperator }: { isForOperator: boolean }) {

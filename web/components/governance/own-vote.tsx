@@ -5,8 +5,9 @@ import { readOwnVotes, type StakeVote } from '../../data/holders/own-votes.ts';
 import { useValidators } from '../../data/holders/validators.ts';
 import { statusOf } from '../../data/labels.ts';
 import { refreshCount } from '../../data/live.ts';
+import { formatAddress, formatAmount } from '../../data/network-text.ts';
 import { shortenBech32 } from '../../text/format.ts';
-import { ChainText, formatAddress, formatAmount } from '../values.tsx';
+import { ChainText } from '../values.tsx';
 
 type Subject = Pick<Referendum, 'id' | 'status' | 'end_height'>;
 

@@ -7,9 +7,10 @@ import { renameToken } from '#chain/encoding/token-name.ts';
 import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount, token } from '../../data/live.ts';
+import { formatAmount } from '../../data/network-text.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { Properties } from '../properties.tsx';
-import { Address, ChainText, formatAmount } from '../values.tsx';
+import { Address, ChainText } from '../values.tsx';
 
 /** The block that has settled the messages below it. Undefined while they can still be executed. */
 export const SettledHeight = createContext<number | undefined>(undefined);

@@ -39,7 +39,7 @@ export function useValidatorVotes(
   refreshKey = 0,
 ): QueryState<Pick<Referendum, 'validator_votes'>> {
   const isOpen = status === 'voting';
-  const request = { id, height: isOpen ? 0 : end_height - 1 };
+  const request = { id, height: isOpen ? undefined : end_height - 1 };
   const query = useQuery(getReferendum, validator_votes ? null : request, isOpen && refreshKey);
   return validator_votes ? { value: { validator_votes }, error: undefined } : query;
 }

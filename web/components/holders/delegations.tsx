@@ -2,13 +2,14 @@ import { type Delegation, listDelegations } from '#api/routes/holders/delegation
 import { inactiveStatusOf, withoutWithdrawable } from '../../data/holders/positions.ts';
 import { forwardSource } from '../../data/lists/route-sources.ts';
 import { isBlank, useList } from '../../data/lists/use-list.ts';
+import { formatAddress } from '../../data/network-text.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';
 import { type Action, Commands } from '../commands.tsx';
 import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount, formatAddress } from '../values.tsx';
+import { Address, Amount } from '../values.tsx';
 import { Unbonding } from './unbonding.tsx';
 
 const DELEGATOR: Column<Delegation> = {

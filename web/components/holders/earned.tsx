@@ -5,8 +5,9 @@ import type { CodedError } from '#runtime/errors.ts';
 import { api } from '../../data/api.ts';
 import { addEarlierRewards, dailyRate } from '../../data/holders/rewards.ts';
 import { blocks } from '../../data/live.ts';
+import { formatAmount } from '../../data/network-text.ts';
 import { formatMinute, formatNumber } from '../../text/format.ts';
-import { Amount, formatAmount } from '../values.tsx';
+import { Amount } from '../values.tsx';
 
 interface EarnedProps {
   readonly address: string;

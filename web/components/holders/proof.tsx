@@ -5,10 +5,11 @@ import { normalizeHex } from '#chain/encoding/hex.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
 import { useQuery } from '../../data/api.ts';
 import { type BalanceAt, judgeProof } from '../../data/holders/seal.ts';
+import { formatAmount } from '../../data/network-text.ts';
 import { loadTrustedHeader, verify } from '../../data/verify.ts';
 import type { FailedVerification, TrustedProof, Verification, VerifiedBalance } from '../../light-client/worker.ts';
 import { formatCount, formatNumber } from '../../text/format.ts';
-import { Amount, ChainText, formatAmount, Height, Hex, Time } from '../values.tsx';
+import { Amount, ChainText, Height, Hex, Time } from '../values.tsx';
 
 interface ProofProps {
   readonly networkId: string;

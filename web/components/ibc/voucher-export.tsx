@@ -2,8 +2,8 @@ import { readVoucherChanges, toVoucherCsvLine, VOUCHER_CSV_HEADER } from '#api/c
 import { CodedError } from '#runtime/errors.ts';
 import { api } from '../../data/api.ts';
 import { MAX_CSV_ROWS } from '../../data/changes/changes.ts';
+import { formatAddress } from '../../data/network-text.ts';
 import { type CsvFile, ExportButton } from '../changes/export-button.tsx';
-import { formatAddress } from '../values.tsx';
 
 /** Saves every change of an account's vouchers. They have a file of their own, so that no sum mixes them with uPOKT. */
 export function VoucherExport({ address }: { address: string }) {

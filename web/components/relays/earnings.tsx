@@ -2,11 +2,12 @@ import { listEarnings, type ServicerStatus, type SessionEarnings } from '#api/ro
 import { useQuery } from '../../data/api.ts';
 import { listOf } from '../../data/lists/use-list.ts';
 import { summaryCount } from '../../data/live.ts';
+import { formatAmount } from '../../data/network-text.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { List } from '../results/list.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount, formatAmount, Height } from '../values.tsx';
+import { Address, Amount, Height } from '../values.tsx';
 import { ClaimLink, SERVICE, SERVICER } from './columns.tsx';
 import { State } from './state.tsx';
 

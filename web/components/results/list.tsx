@@ -4,6 +4,7 @@ import type { ListState } from '../../data/lists/use-list.ts';
 import { currentRoute } from '../../data/location.ts';
 import { toHref } from '../../data/route.ts';
 import { formatNumber } from '../../text/format.ts';
+import { applyTyping, keepTyping } from '../typed-filter.ts';
 import { Empty, QueryResult } from './query-result.tsx';
 
 interface ListProps<Row> {
@@ -14,12 +15,21 @@ interface ListProps<Row> {
   readonly children: (rows: readonly Row[]) => ComponentChildren;
 }
 
+/** The link's place is one in the list before a typed filter, so the first page of the matches comes instead. */
+function turnPage(event: Event): void {
+  if (applyTyping(event)) event.preventDefault();
+}
+
 /** One page of a list, with links to its neighbours and a note if the node lacks a part of the list. */
 export function List<Row>({ list: { name, place, hasEnd, query }, what, children }: ListProps<Row>) {
   const { previous, next } = findNeighbours(place, query.value?.next_cursor);
   const { view, id, params } = currentRoute.value;
   const link = (text: string, to: Place | undefined | false) =>
-    to && <a href={toHref(view, id, { ...params, [name]: formatPlace(to) })}>{text}</a>;
+    to && (
+      <a href={toHref(view, id, { ...params, [name]: formatPlace(to) })} onMouseDown={keepTyping} onClick={turnPage}>
+        {text}
+      </a>
+    );
   const isFirst = formatPlace(place) === '';
   const prunedBelow = query.value?.pruned_below;
   return (

@@ -25,7 +25,11 @@ export async function readOwnVotes(
   id: number,
   endHeight: number | null,
 ): Promise<StakeVote[]> {
-  const request = { delegator: address, height: endHeight === null ? 0 : endHeight - 1, per_page: MAX_PER_PAGE };
+  const request = {
+    delegator: address,
+    height: endHeight === null ? undefined : endHeight - 1,
+    per_page: MAX_PER_PAGE,
+  };
   const { height, delegations } = await api.call(listDelegations, request);
   const { validator_votes = [] } = await api.call(getReferendum, { id, height });
   const voteOf = (kind: StakeVote['kind'], validator: string, name: string, stake: string): StakeVote => {

@@ -13,7 +13,7 @@ const MAX_DELEGATOR_PAGES = 5;
 export const MAX_RANKED_DELEGATORS = MAX_DELEGATOR_PAGES * MAX_PER_PAGE;
 
 /** The validators of any status, by rank. */
-export async function readValidators(height = 0): Promise<{ validators: RankedValidator[]; isComplete: boolean }> {
+export async function readValidators(height?: number): Promise<{ validators: RankedValidator[]; isComplete: boolean }> {
   const validators: StakedActor[] = [];
   for (let page = 1; page <= MAX_PAGES; page++) {
     const found = await api.call(listValidators, { height, page, per_page: MAX_PER_PAGE, sort: 'asc' });

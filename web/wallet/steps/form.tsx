@@ -2,9 +2,10 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getEpoch } from '#api/routes/actors.ts';
 import { getParam } from '#api/routes/governance/governance.ts';
 import { Deadline } from '../../components/deadline.tsx';
-import { Address, formatAddress, formatAmount } from '../../components/values.tsx';
+import { Address } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
 import { addressPrefix, summaryCount, token } from '../../data/live.ts';
+import { formatAddress, formatAmount } from '../../data/network-text.ts';
 import { UNKNOWN } from '../../text/format.ts';
 import { useFunds } from '../funds.ts';
 import type { Answers, Intent } from '../intent.ts';
@@ -31,8 +32,14 @@ export function Form({ address, intent, isShown, onPlan, onBack }: FormProps) {
   }, [isShown]);
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    const answers = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement)) as Answers;
-    void run(async () => onPlan(await planTransaction(address, intent, answers)));
+    const element = form.current!;
+    const answers = readAnswers(element);
+    void run(async () => {
+      const plan = await planTransaction({ signer: address, intent, answers });
+      if (JSON.stringify(readAnswers(element)) !== JSON.stringify(answers))
+        throw new Error('You changed the form while it was checked. Choose Review again.');
+      onPlan(plan);
+    });
   };
   return (
     <form ref={form} onSubmit={onSubmit} onInput={clearFailure} autocomplete="off">
@@ -51,6 +58,10 @@ export function Form({ address, intent, isShown, onPlan, onBack }: FormProps) {
       </div>
     </form>
   );
+}
+
+function readAnswers(form: HTMLFormElement): Answers {
+  return Object.fromEntries(new FormData(form));
 }
 
 function focusFirstField(form: HTMLFormElement): void {

@@ -1,19 +1,17 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import type { StoredTransaction } from '#sdk/client/transactions/pending.ts';
-import type { WalletSigner } from '#sdk/client/wallet.ts';
 import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';
-import { Amount, ChainText } from '../../components/values.tsx';
-import { client } from '../client.ts';
-import { resumeDelivery } from '../delivery.ts';
+import { Amount, ChainText, Hex } from '../../components/values.tsx';
+import type { Waiting } from '../../data/waiting.ts';
+import { formatNumber } from '../../text/format.ts';
 import { explain } from '../explain.ts';
-import { type Plan, reviewOrder } from '../plan.ts';
+import type { Plan } from '../plan.ts';
+import { type Account, needsConsent } from '../signing.ts';
 import { useTask } from '../task.tsx';
-import { findWorsening } from '../worsening.ts';
 
 interface ReviewProps {
-  readonly signer: WalletSigner;
+  readonly signer: Account;
   readonly plan: Plan;
   /** Called with a later plan, which the holder must read first. */
   onChange(plan: Plan): void;
@@ -23,37 +21,20 @@ interface ReviewProps {
 
 /** The dry run, and the only place that asks for a transaction's signature. */
 export function Review({ signer, plan, onChange, onSigned, onBack }: ReviewProps) {
-  const { message, moved, memo, maxFee, dryRun, hazards, notes = [], caution, prompt } = plan;
+  const { json, moved, memo, dryRun, hazards, duplicates, notes = [], caution, prompt } = plan;
   const { isBusy, failure, run } = useTask();
   const [accepted, setAccepted] = useState<Plan | null>(null);
   const [isPrompting, setPrompting] = useState(false);
   const section = useRef<HTMLElement>(null);
   useLayoutEffect(() => section.current!.focus(), [plan]);
 
-  /**
-   * False if the holder has left this step, and may already be making the same payment again, or if another tab has
-   * sent a transaction, which is then shown.
-   * @throws if the transaction would now fail, or be worse than its review
-   */
-  async function isStillWanted(): Promise<boolean> {
-    if (section.current === null || resumeDelivery()) return false;
-    const latest = await reviewOrder(plan);
-    if (section.current === null) return false;
-    const worsening = findWorsening(plan, latest);
-    if (worsening === null) return true;
-    onChange(latest);
-    throw new Error(`${worsening} Nothing was sent. Read the review again before you sign.`);
-  }
-
   async function signAndSend(): Promise<void> {
-    if (!(await isStillWanted())) return;
-    setPrompting(true);
-    const stored = await client.sign(signer, message, { memo, maxFee }).finally(() => setPrompting(false));
-    // A prompt can stay open for minutes. A signature that is dropped here has never left the browser.
-    if (await isStillWanted()) onSigned(stored);
+    const isOpen = (): boolean => section.current !== null;
+    const shown = { plan, isAccepted: accepted === plan, isOpen, onChange, onPrompt: setPrompting };
+    const stored = await signer.signReviewed(shown);
+    if (stored !== null) onSigned(stored);
   }
 
-  const json = { type: message.type, fields: messageJson(message) } as TypedMessageJson;
   return (
     <section ref={section} tabIndex={-1} aria-label="Review">
       <p class="summary">
@@ -72,8 +53,9 @@ export function Review({ signer, plan, onChange, onSigned, onBack }: ReviewProps
         </p>
       ))}
       {caution && <p class="notice warn">{caution}</p>}
-      {hazards.length > 0 && (
+      {needsConsent(plan) && (
         <div class="notice warn">
+          {duplicates.length > 0 && <Duplicate {...duplicates.at(-1)!} />}
           {hazards.map(({ problem, remedy }) => (
             <p key={problem}>
               {explain(problem)} {remedy}.
@@ -106,7 +88,7 @@ export function Review({ signer, plan, onChange, onSigned, onBack }: ReviewProps
           <button
             type="button"
             class="primary"
-            disabled={isBusy || (hazards.length > 0 && accepted !== plan)}
+            disabled={isBusy || (needsConsent(plan) && accepted !== plan)}
             onClick={() => run(signAndSend)}
           >
             Sign and send
@@ -117,5 +99,16 @@ export function Review({ signer, plan, onChange, onSigned, onBack }: ReviewProps
         </div>
       </div>
     </section>
+  );
+}
+
+function Duplicate({ hash, type, lastHeight }: Waiting) {
+  const isPayment = type === 'utility.MessageSend';
+  return (
+    <p>
+      An identical {isPayment ? 'payment' : 'transaction'} is still waiting, and can run until block{' '}
+      {formatNumber(lastHeight)}: <Hex value={hash} what="hash" view="transaction" /> If you sign this one too,{' '}
+      {isPayment ? 'you may pay twice' : 'both can run'}.
+    </p>
   );
 }

@@ -1,10 +1,11 @@
 import type { StakedActor } from '#api/routes/actors.ts';
 import { type PerformanceQuery, usePerformance, Yield } from '../../components/holders/performance.tsx';
 import { StakingStatus } from '../../components/holders/staking-status.tsx';
-import { ChainText, formatAddress } from '../../components/values.tsx';
+import { ChainText } from '../../components/values.tsx';
 import { stakeOf } from '../../data/holders/ranking.ts';
 import { acceptsDelegations, isEarning, useValidators } from '../../data/holders/validators.ts';
 import { powerShareOf } from '../../data/labels.ts';
+import { formatAddress } from '../../data/network-text.ts';
 import {
   escapeInvisible,
   formatBasisPoints,

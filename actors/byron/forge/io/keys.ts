@@ -1,4 +1,3 @@
-import { closeSync, openSync } from 'node:fs';
 import * as z from 'zod';
 import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
 import { blob, record, uint } from '#actors/byron/chain/cbor-writer.ts';
@@ -7,6 +6,7 @@ import { certificateMessage } from '#actors/byron/chain/signing.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { decodeText, parseJson } from '#runtime/formats/text.ts';
 import { readBytes } from '#runtime/io/files/file.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import { protectSecret } from '#runtime/io/files/secret-access.ts';
 import { equalBytes, toHex } from '#wasm/bytes.ts';
 import { verify } from '#wasm/ed25519/ed25519.ts';
@@ -99,16 +99,13 @@ function fromCbor(name: string, bytes: Uint8Array): SigningKey {
 }
 
 function readFile(name: string, { isSecret = false } = {}): Uint8Array {
-  let fd: number | undefined;
   try {
-    fd = openSync(name, 'r');
-    const exposed = isSecret ? protectSecret(fd, name) : null;
+    using file = openForReading(name);
+    const exposed = isSecret ? protectSecret(file.fd, name) : null;
     if (exposed !== null) throw new CodedError('FORGE_KEY', exposed.message, { file: name });
-    return readBytes(fd, { name, code: 'FORGE_KEY', maxBytes: FILE_BYTES_MAX });
+    return readBytes(file.fd, { name, code: 'FORGE_KEY', maxBytes: FILE_BYTES_MAX });
   } catch (error) {
     throw error instanceof CodedError ? error : wrong(name, toErrorRecord(error).message);
-  } finally {
-    if (fd !== undefined) closeSync(fd);
   }
 }
 

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { SlotRecord } from './slot-record.ts';
 
-const SIGNER = fileURLToPath(new URL('../testing/advancing-process.js', import.meta.url));
+const SIGNER = fileURLToPath(new URL('../testing/advancing-process.ts', import.meta.url));
 
 test('a killed process has persisted every slot that it reported as recorded', async () => {
   const path = join(temporaryDirectory(), 'forge/record');

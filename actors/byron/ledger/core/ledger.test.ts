@@ -157,7 +157,7 @@ test('changing any byte of a block, except the unused SSC tag, causes that block
   const before = saveState(chain.ledger);
   const codes = new Set<string>();
   let ledger = new Ledger(genesis, loadState(before, genesis));
-  const tag = Buffer.from(good.bytes).lastIndexOf('d9010280', undefined, 'hex');
+  const tag = Buffer.from(good.bytes).lastIndexOf(Buffer.from('d9010280', 'hex'));
   for (let at = 0; at < good.bytes.length; at++) {
     if (at === tag + 1 || at === tag + 2) continue;
     const bytes = good.bytes.slice();

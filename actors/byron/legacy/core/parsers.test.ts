@@ -1,9 +1,9 @@
 // @own-process: it measures the memory of the process.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { blob, head, join, list, record } from '#actors/byron/chain/cbor-writer.ts';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '#wasm/bytes.ts';
 import { HASH, multiplexer, mutated, OPENERS, RECORDING, SAMPLES } from '../testing/samples.ts';
 import { encodeFrame, u32 } from './frames.ts';
@@ -42,7 +42,7 @@ test('legacy conversations arrive intact however the bytes are split', () => {
   for (const pieceBytes of [1, 3, 7, 100, RECORDING.length]) assert.deepEqual(receiveAll(RECORDING, pieceBytes), sent);
 });
 
-test('a mutated legacy byte stream is valid, incomplete or a coded error, and allocates little', () => {
+test('a mutated legacy byte stream is valid, incomplete or a coded error, and allocates little', async () => {
   const bufferBytes = (): number => process.memoryUsage().arrayBuffers;
   let failures = 0;
   const property = fc.property(mutated(RECORDING), fc.integer({ min: 1, max: 2_000 }), (bytes, pieceBytes) => {
@@ -51,11 +51,11 @@ test('a mutated legacy byte stream is valid, incomplete or a coded error, and al
     // No length field, however large, is allocated before its bytes arrive.
     assert(bufferBytes() - before < 500_000);
   });
-  fc.assert(property, { numRuns: 800 });
+  await fc.assert(property, { numRuns: 800 });
   assert(failures > 400, `${failures}`);
 });
 
-test('a mutated legacy message is valid or a coded error, and a truncated one is always an error', () => {
+test('a mutated legacy message is valid or a coded error, and a truncated one is always an error', async () => {
   for (const { codec, message, bytes } of SAMPLES) {
     assert.deepEqual(decode(codec, bytes), message);
     for (let end = 0; end < bytes.length; end++)
@@ -63,16 +63,16 @@ test('a mutated legacy message is valid or a coded error, and a truncated one is
         failureOf(() => decode(codec, bytes.subarray(0, end))),
         'PEER_PROTOCOL',
       );
-    fc.assert(fc.property(mutated(bytes), (input) => void failureOf(() => decode(codec, input))));
+    await fc.assert(fc.property(mutated(bytes), (input) => void failureOf(() => decode(codec, input))));
   }
 });
 
-test('a mutated legacy handshake is accepted, incomplete or refused', () => {
+test('a mutated legacy handshake is accepted, incomplete or refused', async () => {
   const property = fc.property(mutated(CONNECT_REQUEST), (bytes) => {
     for (const result of [answerConnectRequest(bytes, '127.0.0.1'), readConnectReply(bytes)])
       if (result !== undefined && 'refusal' in result) assert.equal(result.refusal.code, 'PEER_REFUSED');
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('the legacy handshake checks the version, the endpoint and the claimed host', () => {

@@ -43,8 +43,9 @@ export interface Conversation {
 
 /** A socket with the legacy transport: the handshake, then conversations, with time limits and backpressure. */
 export class Connection {
+  readonly #closure = Promise.withResolvers<Error>();
   /** Resolves with the reason. */
-  readonly closed: Promise<Error>;
+  readonly closed = this.#closure.promise;
   readonly #socket: Socket;
   readonly #options: ConnectionOptions;
   readonly #multiplexer: Multiplexer;
@@ -53,7 +54,6 @@ export class Connection {
   /** The bytes received so far, until the handshake is complete. */
   #handshake: Uint8Array | undefined = new Uint8Array();
   #reason: Error | undefined;
-  #resolveClosed: (reason: Error) => void = () => undefined;
   #cancelTimer: () => void;
   #isActive = true;
   #isFlushDue = false;
@@ -65,9 +65,6 @@ export class Connection {
     this.#socket = socket;
     this.#options = options;
     this.#multiplexer = new Multiplexer(options);
-    this.closed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     this.#cancelTimer = options.clock.after(HANDSHAKE_MS, () => this.close(timeout('complete the handshake')));
     socket.setNoDelay(true);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
@@ -135,7 +132,7 @@ export class Connection {
     this.#cancelTimer();
     this.#socket.destroy();
     this.#wake();
-    this.#resolveClosed(reason);
+    this.#closure.resolve(reason);
   }
 
   #conversation(state: ConversationState): Conversation {

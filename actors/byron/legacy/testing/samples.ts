@@ -1,7 +1,7 @@
-import fc from 'fast-check';
 import { headerOf } from '#actors/byron/chain/block.ts';
 import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { MAGIC, mainBlock } from '#actors/byron/chain/testing/fixtures.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import {
   blockMessage,
   type Codec,

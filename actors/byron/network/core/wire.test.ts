@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { blob, embedded, head, join, list, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { MessageSplitter } from '#actors/byron/peering/message-splitter.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toHex } from '#wasm/bytes.ts';
 import { EgressQueue } from './egress-queue.ts';
 import { encodeFrame, FRAME_PAYLOAD_BYTES, type Frame, FrameReader } from './frame.ts';
@@ -20,13 +20,13 @@ function* pieces(bytes: Uint8Array, lengths: readonly number[]): Generator<Uint8
 
 const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 20 });
 
-test('frames are reassembled however the stream is split', () => {
+test('frames are reassembled however the stream is split', async () => {
   const frame = fc.record({
     protocol: fc.integer({ min: 0, max: 0x7fff }),
     from: fc.constantFrom('initiator' as const, 'responder' as const),
     payload: fc.uint8Array({ minLength: 1, maxLength: 100 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { minLength: 1, maxLength: 8 }), cuts, (frames, lengths) => {
       const reader = new FrameReader();
       const stream = join(...frames.map((one) => encodeFrame(one, 2 ** 40)));
@@ -64,8 +64,8 @@ const value = fc.letrec<{ any: Uint8Array }>((tie) => {
   };
 }).any;
 
-test('messages are split at their boundaries however the bytes arrive', () => {
-  fc.assert(
+test('messages are split at their boundaries however the bytes arrive', async () => {
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 10 }), cuts, (messages, lengths) => {
       const splitter = new MessageSplitter();
       const got: string[] = [];

@@ -40,9 +40,7 @@ export class BlockTree {
     const copy = this.#blocks.get(block.hash);
     if (copy !== undefined) this.#remove(copy);
     this.#blocks.set(block.hash, block);
-    const followers = this.#followers.get(block.previous);
-    if (followers === undefined) this.#followers.set(block.previous, [block]);
-    else followers.push(block);
+    this.#followers.getOrInsert(block.previous, []).push(block);
   }
 
   /** The tips of all branches through these blocks, best first, and oldest first among equals. */

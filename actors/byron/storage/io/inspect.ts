@@ -1,10 +1,11 @@
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readBlockFile } from '#actors/byron/block-file.ts';
 import { type Header, headerOf } from '#actors/byron/chain/block.ts';
 import { laterEraOf } from '#actors/byron/chain/eras.ts';
 import type { Genesis } from '#actors/byron/chain/genesis.ts';
 import { CodedError, hasCode } from '#runtime/errors.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import { equalBytes } from '#wasm/bytes.ts';
 import { ENTRY_BYTES } from '../core/chunk-index.ts';
 
@@ -172,11 +173,7 @@ function filesOf(directory: string, pattern: RegExp): string[] {
 /** Returns fewer bytes at the end of the file, and none if there is no file. */
 function readPart(file: string, offset: number, size: number): Buffer {
   if (!existsSync(file)) return Buffer.alloc(0);
-  const fd = openSync(file, 'r');
-  try {
-    const bytes = Buffer.alloc(size);
-    return bytes.subarray(0, readSync(fd, bytes, 0, size, offset));
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(file);
+  const bytes = Buffer.alloc(size);
+  return bytes.subarray(0, readSync(opened.fd, bytes, 0, size, offset));
 }

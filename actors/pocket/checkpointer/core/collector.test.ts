@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { decodeSignedHeader } from '#chain/ibc/checkpoint.ts';
 import { encodeCheckpointVote, type VoteContent, votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
 import { testCheckpoint, testVote } from '#chain/ibc/testing/checkpoints.ts';
 import { testHeader, testValidators } from '#chain/testing/fixtures.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Collector, type Decided, type Effect, MAX_LATE_HEIGHTS, WINDOW } from './collector.ts';
 import { MAX_HELD, MAX_HELD_PER_PEER } from './held-votes.ts';
 
@@ -100,12 +100,12 @@ describe('votes', () => {
     assert.equal(gossip(collector, vote(0, 1_001n), 'flooder'), '');
   });
 
-  it('complete a checkpoint exactly once, in any order and among any lies, if three true ones arrive', () => {
+  it('complete a checkpoint exactly once, in any order and among any lies, if three true ones arrive', async () => {
     const truths = [0, 1, 2, 3].map((index) => vote(index, 6n));
     const lies = [forged(0, 6n), forged(1, 6n), vote(2, 6n, { round: 1 }), vote(4, 6n), vote(3, 7n), Uint8Array.of(1)];
     const block = decided(6n);
     const arrivals = fc.array(fc.constantFrom(...truths, ...lies), { maxLength: 12, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals, fc.nat(12), (votes, openAt) => {
         const collector = new Collector();
         collector.advance(5n, 0);
@@ -117,7 +117,7 @@ describe('votes', () => {
         assert.equal(count('report'), Number(votes.includes(lies[2]!)));
         assert.equal(count('verdict') + collector.heldVotes, votes.length);
       }),
-      { seed: Number(process.env.SEED ?? 1), numRuns: 100 },
+      { numRuns: 100 },
     );
   });
 });

@@ -29,9 +29,7 @@ export class HeldVotes {
     const count = this.#countByPeer.get(received.peerId) ?? 0;
     if (count >= MAX_HELD_PER_PEER || this.#size >= MAX_HELD) return false;
     const { height } = received.vote;
-    const votes = this.#byHeight.get(height) ?? [];
-    votes.push(received);
-    this.#byHeight.set(height, votes);
+    this.#byHeight.getOrInsert(height, []).push(received);
     this.#countByPeer.set(received.peerId, count + 1);
     this.#size++;
     return true;

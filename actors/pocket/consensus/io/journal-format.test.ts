@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import type { Input } from '../core/input.ts';
 import type { JournaledInput } from '../core/recovery.ts';
 import { decodeHead, decodeInput, encodeHead, encodeInput, type Head, scanRecords } from './journal-format.ts';
@@ -94,8 +94,8 @@ function assertPrefix(read: Uint8Array, written: { head: Head; inputs: readonly 
   return payloads.length;
 }
 
-test('records round-trip, including bigints, bytes, maps and sets', () => {
-  fc.assert(
+test('records round-trip, including bigints, bytes, maps and sets', async () => {
+  await fc.assert(
     fc.property(journal, (one) => {
       const written = encode(one);
       assert.equal(assertPrefix(written, one), one.inputs.length + 1);
@@ -104,8 +104,8 @@ test('records round-trip, including bigints, bytes, maps and sets', () => {
   );
 });
 
-test('a journal truncated at any offset yields the complete records and their end offset', () => {
-  fc.assert(
+test('a journal truncated at any offset yields the complete records and their end offset', async () => {
+  await fc.assert(
     fc.property(journal, fc.nat(), fc.uint8Array({ maxLength: 40 }), (one, at, garbage) => {
       const written = encode(one);
       const length = at % (written.length + 1);
@@ -120,8 +120,8 @@ test('a journal truncated at any offset yields the complete records and their en
   );
 });
 
-test('a bit flip at any offset ends the journal before the affected record', () => {
-  fc.assert(
+test('a bit flip at any offset ends the journal before the affected record', async () => {
+  await fc.assert(
     fc.property(journal, fc.nat(), fc.nat(7), (one, at, bit) => {
       const written = encode(one);
       const offset = at % written.length;
@@ -146,6 +146,6 @@ test('a duplicated, missing or reordered record ends the journal', () => {
   );
 });
 
-test('arbitrary bytes are read without an error', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => scanRecords(any).whole <= any.length));
+test('arbitrary bytes are read without an error', async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => scanRecords(any).whole <= any.length));
 });

@@ -15,7 +15,7 @@ test('only a provable record is an answer, and only a failure of the servicer co
   const { application } = world;
   const api = new NodeApi({ url: world.node.url, address_file: '' });
   world.defer(() => api.close());
-  const session = await fetchSession(api, application, '0021', 0n);
+  const session = await fetchSession(api, application, '0021', undefined);
   const ask = async (url: string, position: number, asked = session) => {
     const client = new GatewayClient({ application, url, api_key: API_KEY }, systemClock);
     const target = { session: asked, service: '0021', servicer: session.servicers[position]! };

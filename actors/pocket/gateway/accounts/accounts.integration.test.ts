@@ -65,7 +65,7 @@ async function start(t: TestContext, entry: object = {}, rest: object = {}, home
     await gateway.stop();
   });
   const url = `${gateway.url}/v1/0021`;
-  const call = (key: string, method = 'test_write', ...params: unknown[]) =>
+  const call = (key: string, method = 'eth_sendBundle', ...params: unknown[]) =>
     post(`${url}?api_key=${key}`, callOf(method, params));
   const get = (key: string, path: string, init?: RequestInit) => fetch(`${url}${path}?api_key=${key}`, init);
   const connect = async (key: string) => {
@@ -137,7 +137,7 @@ test('a budget holds against concurrent calls, a reload and a restart, and only 
   const { gateway, call, connect } = await start(t, { budget_units: 5 });
   const socket = await connect(FIRST);
   const closed = once(socket, 'close');
-  const replies = await Promise.all(Array.from({ length: 20 }, (_, i) => call(FIRST, 'test_write', i)));
+  const replies = await Promise.all(Array.from({ length: 20 }, (_, i) => call(FIRST, 'eth_sendBundle', i)));
   assert.equal(replies.filter(({ status }) => status === 200).length, 4);
   assert.equal(replies.filter(({ json }) => json.code === 'GATEWAY_BUDGET_SPENT').length, 16);
   assert.match(String(await closed), /^1008,GATEWAY_BUDGET_SPENT/);
@@ -263,7 +263,7 @@ test('a key can be a login, and a login that is no key is ignored', async (t) =>
   const { gateway, url } = await start(t);
   const basic = (login: string) => ({ headers: { authorization: `Basic ${btoa(login)}` } });
   const status = async (login: string, query = '') =>
-    (await post(url + query, callOf('test_write'), basic(login))).status;
+    (await post(url + query, callOf('eth_sendBundle'), basic(login))).status;
   const logins = [status(`user:${FIRST}`), status(`:${FIRST}`), status('proxy:login', `?api_key=${FIRST}`)];
   assert.deepEqual(await Promise.all([...logins, status('user:wrong'), status('')]), [200, 200, 200, 401, 401]);
   assert.equal((await fetch(url)).headers.get('www-authenticate'), 'Bearer');
@@ -293,7 +293,7 @@ test("credentials never reach a servicer, and a service's list admits only its h
     'x-auth-token': 'listed',
   };
   const received = async () => {
-    assert.equal((await post(url, callOf('test_write'), { headers })).status, 200);
+    assert.equal((await post(url, callOf('eth_sendBundle'), { headers })).status, 200);
     assert.doesNotMatch(JSON.stringify(lastHeaders), /hidden|-key-/);
     return ['content-type', 'x-cosmos-block-height', 'x-algo-api-token', 'x-auth-token'].map(
       (name) => lastHeaders[name],

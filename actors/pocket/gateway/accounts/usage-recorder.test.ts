@@ -40,7 +40,7 @@ function prepare() {
   return { directory, lines, start, stored };
 }
 
-test('budgets start again with their period, survive a crash, and ignore a clock that is set back', async () => {
+test('budgets start again with their period, and survive a crash', async () => {
   const { start, stored } = prepare();
   const first = start('2026-01-30');
   await first.spend(5, '2026-01-31');
@@ -50,7 +50,7 @@ test('budgets start again with their period, survive a crash, and ignore a clock
   assert.deepEqual(second.spent(), [2, 7]);
   await second.spend(1, '2026-02-01');
   assert.deepEqual(second.spent(), [0, 0]);
-  await second.spend(4, '2026-01-31');
+  await second.spend(4);
   await second.spend(4);
   assert.deepEqual(stored(), [
     ['2026-01-30', 5],
@@ -59,16 +59,41 @@ test('budgets start again with their period, survive a crash, and ignore a clock
   ]);
 });
 
+for (const [right, wrong] of [
+  ['2026-01-15', '2026-01-16'],
+  ['2026-01-15', '2026-01-14'],
+  ['2026-01-31', '2026-02-01'],
+  ['2026-02-01', '2026-01-31'],
+] as const) {
+  for (const how of ['starts', 'is stepped']) {
+    test(`no usage is lost or forgiven if the clock ${how} at ${wrong}, and is corrected to ${right}`, async () => {
+      const { start, stored } = prepare();
+      const isSameMonth = right.slice(0, 7) === wrong.slice(0, 7);
+      await start(wrong).spend(100);
+      let gateway = start(right);
+      await gateway.spend(5, how === 'starts' ? right : wrong);
+      if (how === 'starts') gateway = start(wrong);
+      await gateway.spend(20, right);
+      await gateway.spend(1);
+      assert.deepEqual(gateway.spent(), [6, isSameMonth ? 126 : 6]);
+      assert.deepEqual(start(right).spent(), gateway.spent());
+      assert.deepEqual(Object.fromEntries(stored()), { [right]: 6, [wrong]: 120 });
+    });
+  }
+}
+
 test('a corrupt file and failing writes are logged, and the usage is written once that is possible', async () => {
   const { directory, lines, start, stored } = prepare();
   writeFileSync(join(directory, '2026-01-30.json'), '{"version":');
   mkdirSync(join(directory, 'day.new'));
-  const { spend } = start('2026-01-30');
+  const { spend, spent } = start('2026-01-30');
   await spend(5, '2026-01-31');
-  await spend(1);
+  await spend(1, '2026-01-30');
+  assert.deepEqual(spent(), [5, 6], 'a day that is not written yet still counts when the clock returns to it');
+  await spend(0, '2026-01-31');
   assert.deepEqual(
     lines.map(({ msg }) => String(msg).split(':')[0]),
-    ['cannot read a usage file', 'cannot write the usage file'],
+    ['cannot read a usage file', 'cannot write the usage file', 'cannot read a usage file'],
   );
   rmSync(join(directory, 'day.new'), { recursive: true });
   await spend(1);

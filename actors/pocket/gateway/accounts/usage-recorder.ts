@@ -4,7 +4,7 @@ import { toErrorRecord } from '#runtime/errors.ts';
 import type { Account } from './account.ts';
 import { UsageLedger } from './core/ledger.ts';
 import type { Meter } from './core/meter.ts';
-import { dayOf, periodOf, type UsageDay } from './core/usage.ts';
+import { dayOf, type UsageDay } from './core/usage.ts';
 import type { SharedBudgets } from './io/shared-budgets.ts';
 import type { UsageFiles } from './io/usage-files.ts';
 
@@ -34,13 +34,8 @@ export class UsageRecorder {
   #isStopped = false;
 
   constructor(options: UsageRecorderOptions) {
-    const { files, clock, log } = options;
-    const day = dayOf(clock.now());
-    const stored = files.read(periodOf(day, 'month'), day, (file) =>
-      log.error({ file }, 'cannot read a usage file: its day does not count towards budgets'),
-    );
     this.#options = options;
-    this.ledger = new UsageLedger(day, stored);
+    this.ledger = new UsageLedger(dayOf(options.clock.now()), (period) => this.#read(period));
   }
 
   start(accounts: () => readonly Account[]): void {
@@ -67,13 +62,24 @@ export class UsageRecorder {
     const changed = this.ledger.takeChanged();
     if (changed.size > 0) this.#unsaved.set(this.ledger.day, this.ledger.today());
     const sharing = this.#share(changed);
-    this.ledger.advanceTo(dayOf(this.#options.clock.now()));
     await Promise.all([sharing, this.#write()]);
   }
 
-  async #write(): Promise<void> {
+  /** The days of a month, or one day. Those that still wait for their write are newer than their files. */
+  #read(period: string): UsageDay[] {
     const { files, log } = this.#options;
+    const stored = files.read(period, `${period}-31`, (file) =>
+      log.error({ file }, 'cannot read a usage file: its day does not count towards budgets'),
+    );
+    const unsaved = [...this.#unsaved.values()].filter(({ day }) => day.startsWith(period));
+    return [...stored.filter(({ day }) => !this.#unsaved.has(day)), ...unsaved];
+  }
+
+  /** Moves the ledger to the clock's day, and writes the days that have changed. */
+  async #write(): Promise<void> {
+    const { files, clock, log } = this.#options;
     try {
+      this.ledger.moveTo(dayOf(clock.now()), (period) => this.#read(period));
       for (const [day, usage] of this.#unsaved) {
         await files.write(usage);
         this.#unsaved.delete(day);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { shortenList } from './long-list.ts';
 
 const LOG = '{"topics":["0x1","0x2"],"none":[],"index":10,"removed":false,"to":null}';
@@ -15,7 +15,7 @@ test('a list of logs is cut to its last element, and anything unusual is left to
   assert.ok(shortenList(wide) === wide);
 });
 
-test('a damaged response stays exactly as valid as it was, and keeps its id', () => {
+test('a damaged response stays exactly as valid as it was, and keeps its id', async () => {
   const whole = responseOf([LOG, LOG, LOG]);
   const insertion = fc.constantFrom('', ...'{}[]",:\\\n 01-e', ',"id":8', '],"id":8,"x":[');
   const edit = fc.tuple(fc.nat(whole.length), fc.constantFrom(0, 1, 2, LOG.length), insertion);
@@ -23,7 +23,7 @@ test('a damaged response stays exactly as valid as it was, and keeps its id', ()
     const json = parseJson(text);
     return json === undefined ? 'invalid' : { ...(json as object), result: undefined };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 2 }), (edits) => {
       const text = edits.reduce((old, [at, cut, added]) => old.slice(0, at) + added + old.slice(at + cut), whole);
       assert.deepEqual(outline(shortenList(text)), outline(text));

@@ -25,7 +25,9 @@ test('only known reads may be sent twice', () => {
   const calls = (names: string): Sample[] => words(names).map((name) => ['POST /', call(name)]);
   const gets = (paths: string): Sample[] => words(paths).map((path) => [`GET ${path}`]);
   const reads: Sample[] = [
-    ...calls('eth_call getSignaturesForAddress getrawtransaction commit my_read'),
+    ...calls(
+      'eth_call getSignaturesForAddress getrawtransaction commit my_read getAgGenesisCert getVatActiveSetRankMap changes',
+    ),
     ...gets('/ /blocks/5 /block?height=5 /cosmos/tx/v1beta1/txs?query=a /mine/a?b'),
     ['POST /v1/query/height', {}],
     ['POST /ext/bc/C/rpc', call('eth_chainId')],

@@ -21,14 +21,14 @@ export interface DirectSocketOptions {
 /** A WebSocket to one of the operator's URLs. */
 export class DirectSocket implements BackendSocket {
   readonly headers: readonly HttpHeader[];
-  readonly closed: Promise<SocketEnd>;
+  readonly #closure = Promise.withResolvers<SocketEnd>();
+  readonly closed = this.#closure.promise;
   readonly #options: DirectSocketOptions;
   readonly #connection: Connection;
   readonly #ticks: NodeJS.Timeout;
   /** A paused WebSocket still emits the messages of its last read. */
   readonly #inbox: SocketMessage[] = [];
   #listener: ((message: SocketMessage) => void) | undefined;
-  #resolveClosed!: (end: SocketEnd) => void;
   #isPaused = false;
   #end: SocketEnd | undefined;
 
@@ -36,9 +36,6 @@ export class DirectSocket implements BackendSocket {
   constructor(webSocket: WebSocket, headers: readonly HttpHeader[], options: DirectSocketOptions) {
     this.headers = headers;
     this.#options = options;
-    this.closed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     this.#connection = new Connection(webSocket, options.backend, {
       onMessage: (data, isBinary) => this.#receive({ data, isBinary }),
       onEnd: (end) => this.#finish(end),
@@ -134,7 +131,7 @@ export class DirectSocket implements BackendSocket {
       this.#listener(message);
     }
     if (this.#end !== undefined) {
-      if (this.#inbox.length === 0) this.#resolveClosed(this.#end);
+      if (this.#inbox.length === 0) this.#closure.resolve(this.#end);
     } else if (this.#listener !== undefined && !this.#isPaused) this.#connection.resume();
   }
 }

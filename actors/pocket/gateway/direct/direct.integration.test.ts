@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { INTERVAL_BYTES } from '#actors/pocket/relay/wire/stream-intervals.ts';
 import { LIMIT_MS, until } from '#test/support/command.ts';
+import { startHttp2Backend } from '#test/support/http2.ts';
 import { startSocketServer } from '#test/support/relays/relay-transport.ts';
 import { type GatewayInput, RelayWorld, type TestGateway } from '#test/support/relays/relay-world.ts';
 import { dayOf, sumUsage } from '../accounts/core/usage.ts';
@@ -15,10 +16,11 @@ import { UsageFiles } from '../accounts/io/usage-files.ts';
 
 const UNTRACKED = { timeout_ms: LIMIT_MS, try_timeout_ms: LIMIT_MS, services: { '0021': { track_chain: false } } };
 const callOf = (method: string, id = 1) => ({ jsonrpc: '2.0', id, method, params: [] });
+const HELD_CALL = { ...callOf('eth_sendBundle'), params: ['test_'] };
 const post = ({ url }: TestGateway, body: unknown, path = '') =>
   fetch(`${url}/v1/0021${path}`, { method: 'POST', body: JSON.stringify(body) });
 
-/** An Ethereum node whose WebSocket echoes. The test answers calls of methods that begin with `test_`. */
+/** An Ethereum node whose WebSocket echoes. The test answers the bodies with a string that begins with `test_`. */
 async function startNode(world: RelayWorld, arrivals: EventEmitter, result = '0x1'): Promise<string> {
   const answer = ({ id, method }: { id: number; method: string }) => ({
     jsonrpc: '2.0',
@@ -76,6 +78,22 @@ test('usage counts what a paid gateway pays for the same calls, batches and mess
   assert.equal(usages[0]!.compute_units, 8);
 });
 
+test('an HTTPS backend that offers HTTP/2 serves calls and WebSockets, directly and through a servicer', async (t) => {
+  const world = await RelayWorld.start(t);
+  const { url, certFile } = await startHttp2Backend(t);
+  const backend = { url, ca_file: certFile };
+  await world.servicer(1, url, { services: { '0021': backend } });
+  for (const gateway of [await world.localGateway([backend], UNTRACKED), await world.startGateway(UNTRACKED)]) {
+    const response = await post(gateway, callOf('eth_gasPrice'));
+    assert.deepEqual(await response.json(), { jsonrpc: '2.0', id: 1, result: '1.1' });
+    const socket = new WebSocket(`${gateway.url}/v1/0021/echo`);
+    await once(socket, 'open');
+    socket.send('hello');
+    assert.equal(String((await once(socket, 'message'))[0]), 'hello');
+    socket.close();
+  }
+});
+
 test('a stream ends with the last interval that its budget pays for', async (t) => {
   const { gateway, nextResponse } = await start(t, { applications: [{ address: '', budget_units: 3 }] });
   const fetching = post(gateway, { prompt: 'test_' }, '/events');
@@ -94,7 +112,7 @@ test('answers without room are refused as GATEWAY_FULL, which frees their memory
   const { gateway, nextResponse } = await start(t, { max_buffered_bytes: 1_000_000 });
   const answer = JSON.stringify({ jsonrpc: '2.0', id: 1, result: '0'.repeat(500_000) });
   const begin = async () => {
-    const fetching = post(gateway, callOf('test_trace'));
+    const fetching = post(gateway, HELD_CALL);
     const response = (await nextResponse()).writeHead(200, { 'content-length': answer.length });
     response.write(answer.slice(0, 10));
     return { fetching, response };
@@ -133,7 +151,7 @@ test('a reload moves calls to the new URL, lets the old one finish, and changes 
   const { world, arrivals, gateway, nextResponse } = await start(t);
   const url = await startNode(world, arrivals, '0x2');
   const read = async () => (await (await post(gateway, callOf('eth_gasPrice'))).json()).result;
-  const fetching = post(gateway, callOf('test_slow'));
+  const fetching = post(gateway, HELD_CALL);
   const response = await nextResponse();
   const withKey = { ...UNTRACKED, applications: [{ address: world.application, api_keys: [] }] };
   await assert.rejects(gateway.reload(withKey, [{ url, ca_file: join(gateway.home, 'missing') }]), {
@@ -206,7 +224,10 @@ test('a gateway whose only URL is syncing is not ready, and a failing health_che
 test('the answer of a fallback URL needs room too', async (t) => {
   const { url, gateway, nextResponse } = await start(t, { max_buffered_bytes: 1_000_000 });
   await gateway.reload({ ...UNTRACKED, services: { '0022': { fallback_url: url, track_chain: false } } });
-  const fetching = fetch(`${gateway.url}/v1/0022`, { method: 'POST', body: JSON.stringify(callOf('test_trace')) });
+  const fetching = fetch(`${gateway.url}/v1/0022`, {
+    method: 'POST',
+    body: JSON.stringify(HELD_CALL),
+  });
   (await nextResponse()).writeHead(200, { 'content-length': 2_000_000 }).write('{');
   assert.match(await (await fetching).text(), /max_buffered_bytes/);
 });

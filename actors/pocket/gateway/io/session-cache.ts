@@ -117,7 +117,7 @@ export class SessionCache {
       const { session_height, num_session_blocks } = result as SessionJson;
       return session_height + num_session_blocks - 1 <= height;
     };
-    const fetching = fetchSession(this.#api, application, service, 0n, { isBehind });
+    const fetching = fetchSession(this.#api, application, service, undefined, { isBehind });
     this.#unansweredSinceMs = this.unansweredSinceMs ?? nowMs;
     this.#pending.set(key, fetching);
     try {

@@ -1,11 +1,11 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import { formatChain } from './core/chain-name.ts';
 import type { UrlReport, UrlsReport } from './core/url-report.ts';
 
 /** `potoroo status` reads these. `/v1/ready` must not name the URLs, because the gateway's clients can read it. */
 export function urlMetrics(registry: Registry) {
-  const { collected, counter } = plainMetricFactory(registry, 'potoroo_gateway');
+  const { collected, counter } = metricFactory(registry, 'potoroo_gateway');
   let report: (() => UrlsReport) | undefined;
   type Sample = { readonly value: number | undefined; readonly labels?: Record<string, string> };
   const define = (name: string, help: string, labels: string[], read: (url: UrlReport, all: UrlsReport) => Sample) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { SERVICE, type SimulatedNode, UrlWorld } from './testing/url-world.ts';
 
 const DAY_MS = 86_400_000;
@@ -165,7 +165,7 @@ test('through any outages and restarts, a fork never gets calls and sound URLs d
   });
   const kinds = fc.constantFrom('ethereum' as const, 'cometbft' as const, 'bitcoin' as const);
   await fc.assert(
-    fc.asyncProperty(kinds, fork, fc.array(step, { maxLength: 6 }), async (kind, other, steps) => {
+    fc.property(kinds, fork, fc.array(step, { maxLength: 6 }), async (kind, other, steps) => {
       const forked = { kind, ...other, isDown: true };
       const world = await start({ kind }, { kind }, { ...forked }, { ...forked });
       for (const { isDown, restarts } of steps) {

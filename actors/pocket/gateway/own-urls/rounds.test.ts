@@ -12,7 +12,7 @@ test('rounds repeat, and requests share one that begins after them, but never to
   for (const atMs of [0, 50, 60, 200])
     clock.after(atMs, () => rounds.request().then(() => served.push(clock.monotonicMs())));
   clock.after(2_500, () => rounds.stop());
-  await clock.advance(5_000, () => new Promise(setImmediate));
+  await clock.advance(5_000, () => new Promise((resolve) => setImmediate(resolve)));
   assert.deepEqual(
     [begun, served],
     [

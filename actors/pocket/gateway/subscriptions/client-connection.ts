@@ -201,10 +201,7 @@ export class ClientConnection {
   async #answerManaged(request: ParsedRequest, reserve: Reserve): Promise<void> {
     const { calls, isBatch } = request.rpc;
     const reserveAnswer = reserveUpTo(this.#options.settings.config.max_answer_bytes, reserve);
-    let announce = (): void => undefined;
-    const announced = new Promise<void>((resolve) => {
-      announce = resolve;
-    });
+    const { promise: announced, resolve: announce } = Promise.withResolvers<void>();
     const answers = calls.map((call) => this.#answerCall(withOneCall(request, call), announced, reserveAnswer));
     const texts = (await Promise.all(answers)).filter(Boolean);
     if (texts.length > 0) this.#reply(isBatch ? `[${texts.join(',')}]` : texts[0]!);

@@ -6,7 +6,7 @@ import { parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { HttpHeader, HttpResponse } from '#chain/relays/relay.ts';
 import { hasCode } from '#runtime/errors.ts';
 import { MemoryPool } from '#runtime/io/http/memory-pool.ts';
-import { isWebSocketHandshake, onUpgrade } from '#runtime/io/http/upgrades.ts';
+import { onUpgrade } from '#runtime/io/http/upgrades.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { KnownRequests } from '../core/known-requests.ts';
 import { rebaseLinks } from '../core/links.ts';
@@ -67,7 +67,7 @@ export class ClientSocketServer {
       for (const { name, value } of this.#backendHeaders.get(request) ?? [])
         if (!/^sec-websocket-/i.test(name)) lines.push(`${name}: ${value}`);
     });
-    onUpgrade(server, isWebSocketHandshake, (request, socket, early) => void this.#upgrade(request, socket, early));
+    onUpgrade(server, (request, socket, early) => void this.#upgrade(request, socket, early));
     server.once('listening', () => this.#tick(0));
   }
 

@@ -94,7 +94,7 @@ test('subscriptions miss and repeat nothing when their socket breaks or their se
 test('calls are answered with their ids, and errors leave the connection open', async (t) => {
   const client = await connect(t);
   assert.equal((await client.call('eth_chainId')).result, '0x1');
-  assert.match((await client.call('eth_tooLarge')).error.message, /status 413/);
+  assert.match((await client.call('eth_sendPrivateTransaction')).error.message, /status 413/);
   assert.equal((await client.call('eth_subscribe', 'unknown')).error.message, 'refused');
   assert.equal((await client.call('eth_subscribe')).error.code, -32_602);
   assert.equal((await client.call('eth_unsubscribe', '0x1')).result, false);

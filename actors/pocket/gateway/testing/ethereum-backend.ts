@@ -38,7 +38,7 @@ export class EthereumBackend extends SubscriptionBackend {
 
   protected async serveRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const json = JSON.parse((await text(request)) || '{}');
-    if (json.method === 'eth_tooLarge') return void response.writeHead(413).end('too large');
+    if (json.method === 'eth_sendPrivateTransaction') return void response.writeHead(413).end('too large');
     response.end(JSON.stringify(Array.isArray(json) ? json.map((call) => this.#answer(call)) : this.#answer(json)));
   }
 

@@ -62,8 +62,7 @@ export class Probes {
     const { tracker, application, service } = seats[0];
     const settings = this.#options.settings.service(service);
     const nowMs = this.#options.clock.monotonicMs();
-    const schedule = this.#services.get(tracker) ?? new ServiceSchedule();
-    this.#services.set(tracker, schedule);
+    const schedule = this.#services.getOrInsertComputed(tracker, () => new ServiceSchedule());
     if ((settings.sync_check || settings.archival_check) && nowMs >= (schedule.nextRoundMs.get(application) ?? 0)) {
       schedule.nextRoundMs.set(application, Number.POSITIVE_INFINITY);
       void this.#runRound(seats, settings).then(() =>

@@ -18,7 +18,7 @@ export const RELAY_TRANSPORT_ERRORS = {
   RELAY_BACKEND_TIMEOUT: "The servicer's backend timed out or broke off. It may have executed the request.",
   RELAY_ANSWER_TOO_LARGE: 'The response exceeds a size limit. The request may have been executed. Ask for less data.',
   RELAY_REQUEST_FORBIDDEN:
-    "The servicer does not forward this method or path. One that uses the backend's accounts or administers it must be named in the servicer's allowed_methods.",
+    "The servicer does not forward this method or path. One that is not known to read or to submit something already signed must be named in the servicer's allowed_methods.",
   RELAY_STREAM_INTERVAL:
     'A faulty servicer answered with the code that signs a part of a stream. Try another servicer.',
   RELAY_STREAM_END: 'A faulty servicer answered with the code that signs the end of a stream. Try another servicer.',

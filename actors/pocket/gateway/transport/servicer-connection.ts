@@ -47,20 +47,17 @@ interface Exchange {
 
 /** The gateway's end of a WebSocket: sends batches, and hands each answer to its relay as it arrives. */
 export class ServicerConnection {
-  readonly closed: Promise<void>;
+  readonly #closure = Promise.withResolvers<void>();
+  readonly closed = this.#closure.promise;
   readonly #options: TransportOptions;
   readonly #channel: FrameChannel;
   readonly #exchanges = new Map<number, Exchange>();
-  #resolveClosed = (): void => undefined;
   #nextId = 1;
   #idleTicks = 0;
   #isGoingAway = false;
 
   constructor(webSocket: WebSocket, socket: Duplex, options: TransportOptions) {
     this.#options = options;
-    this.closed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     this.#channel = new FrameChannel(webSocket, socket, options.budget, {
       onFrame: (bytes) => this.#onFrame(decodeFrame(bytes)),
       onTick: () => this.#onTick(),
@@ -227,7 +224,7 @@ export class ServicerConnection {
       if (body !== undefined) body.abort(reason);
       else relay.pending.settle({ reason, mayBeDone: relay.pending.isSent && !isDrained });
     }
-    this.#resolveClosed();
+    this.#closure.resolve();
   }
 }
 

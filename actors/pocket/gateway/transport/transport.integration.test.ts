@@ -1,12 +1,15 @@
-// @own-process: it counts all timers.
+// @own-process: it counts all timers, and replaces the certificate authorities.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
+import { connect, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { WebSocket } from 'ws';
 import { encodeFrame, FRAME, RELAYS_PATH, STREAM_METHOD, SUBPROTOCOL } from '#actors/pocket/relay/wire/frames.ts';
 import { toHex } from '#chain/encoding/hex.ts';
@@ -16,6 +19,7 @@ import { encodeHttpRequest } from '#chain/relays/relay.ts';
 import { createCertificate } from '#test/support/certificate.ts';
 import { until } from '#test/support/command.ts';
 import { listenLocally } from '#test/support/http.ts';
+import { startHttp2Server } from '#test/support/http2.ts';
 import {
   countLoggedRelays,
   FramePeer,
@@ -234,7 +238,7 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
   await until('empty buffers', () => sender.bufferedBytes === 0);
 });
 
-test('a gateway that does not ask for close reasons gets none, and its invalid close is made valid', async (t) => {
+test("a backend's close reason follows the signature, and an invalid close of a gateway is made valid", async (t) => {
   const { world, servicer, arrivals } = await start(t);
   const peer = new FramePeer(new WebSocket(servicer.url + RELAYS_PATH, SUBPROTOCOL));
   await once(peer.socket, 'open');
@@ -246,7 +250,7 @@ test('a gateway that does not ask for close reasons gets none, and its invalid c
   };
   (await open(1)).close(4_321, 'a reason');
   const { value, data } = await peer.next(FRAME.END);
-  assert.deepEqual([value, data.length], [4_321, SIGNATURE_BYTES]);
+  assert.deepEqual([value, Buffer.from(data.subarray(SIGNATURE_BYTES)).toString()], [4_321, 'a reason']);
   for (const [i, code] of [0, 1_000, 1_015, 70_000].entries()) {
     const backend = await open(2 + i);
     peer.socket.send(encodeFrame(FRAME.CANCEL, 2 + i, code, Buffer.alloc(100, 0xff)));
@@ -288,6 +292,32 @@ test('a failure names its cause, such as a bad certificate', async (t) => {
   const servicer = { ...route.servicer, service_url: (await listenLocally(server)).replace('http', 'https') };
   const outcome = await sender.send({ ...route, servicer }, requestOf('/', 'POST', Buffer.from('x')), 1n, OPTIONS);
   assert.match((outcome as RelayFailure).cause!, /self.signed certificate/);
+});
+
+test('a servicer behind a TLS proxy that offers HTTP/2 carries calls and WebSockets', async (t) => {
+  const { world, servicer, arrivals } = await start(t);
+  // The proxy forwards only upgrades, so a gateway that falls back to POST fails.
+  const proxy = await startHttp2Server(t, (_request, response) => response.writeHead(502).end());
+  proxy.server.on('upgrade', ({ url, headers }: IncomingMessage, client: Socket) => {
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    const upstream = connect(Number(new URL(servicer.url).port), '127.0.0.1');
+    upstream.write(`GET ${url} HTTP/1.1\r\n${lines.join('')}\r\n`);
+    pipeline(client, upstream, client, () => undefined);
+  });
+  const authorities = getCACertificates();
+  setDefaultCACertificates([proxy.ca]);
+  t.after(() => setDefaultCACertificates(authorities));
+  world.node.unstakeServicer(servicer.key);
+  world.node.stakeServicer(servicer.key, proxy.url);
+  world.node.height += 10;
+  const url = `${await world.gateway()}/v1/0021/echo`;
+  assert.equal(await (await fetch(url, { method: 'POST', body: 'call' })).text(), 'call');
+  arrivals.once('socket', (backend: WebSocket) => backend.on('message', (data) => backend.send(data)));
+  const socket = new WebSocket(url);
+  await once(socket, 'open');
+  socket.send('message');
+  assert.equal(String((await once(socket, 'message'))[0]), 'message');
+  socket.close();
 });
 
 test('a client that accepts a stream gets a servicer with a WebSocket, and one with POST only if there is no other', async (t) => {

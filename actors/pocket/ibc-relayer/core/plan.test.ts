@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, type MessageInitShape } from '@bufbuild/protobuf';
-import fc from 'fast-check';
 import { MsgRecvPacketSchema, PacketSchema } from '#chain/gen/ibc/channel_pb.ts';
 import { packIbcMessage } from '#chain/ibc/messages.ts';
 import { NS_PER_SECOND } from '#chain/ibc/tendermint/time.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Failures } from './failures.ts';
 import { type Plan, planRound, type RoundState, taskKey } from './plan.ts';
 import { countFitting } from './transactions.ts';
@@ -38,12 +38,12 @@ test('an open packet is acknowledged if received, refunded if late, left alone i
   assert.deepEqual(keysOf(toSource), [['acknowledge/1', 'timeout/2', 'timeout/4', 'timeout/6']]);
 });
 
-test('bad packets end up alone and back off, and all others are delivered', () => {
+test('bad packets end up alone and back off, and all others are delivered', async () => {
   const scenario = fc.array(
     fc.nat(9).map((draw) => draw === 0),
     { minLength: 1, maxLength: 200, size: 'max' },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, (isBad) => {
       let open = isBad.map((_, i) => packet(i));
       const failures = new Failures();
@@ -80,9 +80,9 @@ test('a failing packet is retried ever more rarely, behind new packets, and its 
   assert.deepEqual(keysOf(plan({ open, failures, destination: later }).toSource), [['timeout/1', 'timeout/2']]);
 });
 
-test('a transaction takes at least one message, and more only within the limits', () => {
+test('a transaction takes at least one message, and more only within the limits', async () => {
   const limits = { maxMessages: 4, maxBytes: 5_000 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.nat(300), fc.nat(6_000)), { minLength: 1 }), (sizes) => {
       const messages = sizes.map((size) => create(MsgRecvPacketSchema, { proofCommitment: new Uint8Array(size) }));
       const packed = messages.slice(0, countFitting(messages, limits)).map(packIbcMessage);

@@ -47,6 +47,10 @@ export class Chains {
     await Promise.all([...this.#open.values()].map((chain) => chain.close()));
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #connect(id: string, name: string, config: ChainConfig): CosmosChain | PotorooChain {
     const key = (): Promise<Uint8Array> => this.#key(name);
     const warn: Warn = (code, message) => this.#warn?.(code, `${name}: ${message}`);
@@ -70,9 +74,7 @@ export class Chains {
   }
 
   #key(name: string): Promise<Uint8Array> {
-    const key = this.#keys.get(name) ?? readKey(this.#config(name));
-    this.#keys.set(name, key);
-    return key;
+    return this.#keys.getOrInsertComputed(name, () => readKey(this.#config(name)));
   }
 }
 

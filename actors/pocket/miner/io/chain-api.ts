@@ -72,7 +72,7 @@ export class ChainApi extends Submitter {
 
   /** The most uPOKT that a servicer can claim for an open session. Null if the chain has no such session. */
   async cap({ application, service, sessionHeight }: RelayLogId): Promise<bigint | null> {
-    const lookup = fetchSession(this.#api, toHex(application), service, sessionHeight || 1n, OPEN_SESSION);
+    const lookup = fetchSession(this.#api, toHex(application), service, sessionHeight, OPEN_SESSION);
     const session = await orNull(lookup, ...NO_SESSION);
     if (session === null || session.servicers.length === 0) return null;
     const { staked_amount, chains } = session.application;
@@ -88,6 +88,6 @@ export class ChainApi extends Submitter {
   /** The difficulty target of a session, or null if every relay counts. @throws SESSION_UNKNOWN */
   async target({ application, service, sessionHeight }: RelayLogId, options?: CallOptions): Promise<Uint8Array | null> {
     // Height 0 would select the next session.
-    return (await fetchSession(this.#api, toHex(application), service, sessionHeight || 1n, options)).target;
+    return (await fetchSession(this.#api, toHex(application), service, sessionHeight, options)).target;
   }
 }

@@ -152,21 +152,17 @@ function framed(records: readonly Uint8Array[]): Buffer {
 
 /** Stops at the first incomplete record. */
 async function* readRecords(path: string): AsyncGenerator<Uint8Array[]> {
-  const file = await open(path, 'r');
-  try {
-    let rest = Buffer.alloc(0);
-    for (;;) {
-      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-      const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES);
-      if (bytesRead === 0) return;
-      const bytes = Buffer.concat([rest, chunk.subarray(0, bytesRead)]);
-      const { records, used, isTorn } = split(bytes);
-      if (records.length > 0) yield records;
-      if (isTorn) return;
-      rest = bytes.subarray(used);
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path, 'r');
+  let rest = Buffer.alloc(0);
+  for (;;) {
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES);
+    if (bytesRead === 0) return;
+    const bytes = Buffer.concat([rest, chunk.subarray(0, bytesRead)]);
+    const { records, used, isTorn } = split(bytes);
+    if (records.length > 0) yield records;
+    if (isTorn) return;
+    rest = bytes.subarray(used);
   }
 }
 

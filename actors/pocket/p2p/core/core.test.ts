@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { joinByteList, LENGTH_BYTES } from '#chain/encoding/byte-list.ts';
 import { hasCode } from '#runtime/errors.ts';
 import { FRAME_HEADER_BYTES, FrameReader } from '#runtime/formats/frame.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { findAddressProblem } from './address.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { MessageReassembler } from './fragmentation.ts';
@@ -20,14 +20,14 @@ const items = fc.array(item, { minLength: 1, maxLength: 40 });
 const plain = (list: readonly Uint8Array[]): string[] => list.map((bytes) => Buffer.from(bytes).toString('hex'));
 
 describe('lists', () => {
-  it('round-trip', () => {
-    fc.assert(
+  it('round-trip', async () => {
+    await fc.assert(
       fc.property(items, (list) => assert.deepEqual(plain(decodeList(joinByteList(list), LIMITS)), plain(list))),
     );
   });
 
-  it('have a canonical encoding: any bytes that decode re-encode identically', () => {
-    fc.assert(
+  it('have a canonical encoding: any bytes that decode re-encode identically', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         let list: Uint8Array[];
         try {
@@ -62,8 +62,8 @@ describe('the send queue', () => {
     return all;
   };
 
-  it('keeps the newest messages in order within its limits, and counts the dropped ones', () => {
-    fc.assert(
+  it('keeps the newest messages in order within its limits, and counts the dropped ones', async () => {
+    await fc.assert(
       fc.property(
         items,
         fc.integer({ min: 1, max: 20 }),
@@ -148,10 +148,10 @@ describe('the batcher', () => {
   const add = (batcher: Batcher, bytes: Uint8Array, nowMs: number) =>
     batcher.add(joinByteList([bytes]), 0, LENGTH_BYTES + bytes.length, nowMs);
 
-  it('emits every transaction once, in order, in batches that peers accept', () => {
+  it('emits every transaction once, in order, in batches that peers accept', async () => {
     const limits = batchLimits(16_384);
     const sizes = fc.array(fc.integer({ min: 1, max: 16_384 }), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, (lengths) => {
         const batcher = new Batcher();
         const batches = lengths.map((length, n) => add(batcher, new Uint8Array(length).fill(n), n));
@@ -189,9 +189,9 @@ describe('the batcher', () => {
 });
 
 describe('duplicate connections', () => {
-  it('are resolved identically by both ends', () => {
+  it('are resolved identically by both ends', async () => {
     const dial = fc.record({ byA: fc.boolean(), gapMs: fc.integer({ min: 1, max: 30_000 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(dial, { minLength: 1, maxLength: 5 }), fc.boolean(), (dials, aIsSmaller) => {
         const [a, b] = aIsSmaller ? ['p1', 'p2'] : ['p2', 'p1'];
         let now = 0;
@@ -251,10 +251,10 @@ describe('peer scores', () => {
 });
 
 describe('handshakes', () => {
-  it('round-trip', () => {
+  it('round-trip', async () => {
     const certificate = fc.uint8Array({ maxLength: 500 });
     const networkId = fc.stringMatching(/^[!-~]{1,64}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(networkId, certificate, (id, bytes) => {
         const hello = decodeHello(encodeHello({ version: P2P_VERSION, networkId: id, certificate: bytes }));
         assert.equal(hello.networkId, id);
@@ -265,7 +265,7 @@ describe('handshakes', () => {
     assert.deepEqual(decodeVerdict(encodeVerdict(verdict)), verdict);
   });
 
-  it('throw only coded errors on arbitrary bytes', () => {
+  it('throw only coded errors on arbitrary bytes', async () => {
     const coded = (run: () => unknown): void => {
       try {
         run();
@@ -273,7 +273,7 @@ describe('handshakes', () => {
         assert.match((error as { code: string }).code, /^HELLO_/);
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         coded(() => decodeHello(bytes));
         coded(() => decodeVerdict(bytes));

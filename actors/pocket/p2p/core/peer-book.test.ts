@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { PeerBook, type PeerEntry } from './peer-book.ts';
+import { demoteFutureRecord, MET_BEFORE_START_MS, PeerBook, type PeerEntry } from './peer-book.ts';
 import { dialableFrom } from './reach.ts';
 
 const HOME = multiaddr('/ip4/203.0.113.7/tcp/42069');
@@ -74,6 +74,18 @@ describe('the peer book', () => {
     );
   });
 
+  it('prefers the record after a correction of the clock to one from the future, whichever comes first', () => {
+    const [corrected, ahead] = [5_000, 86_400_000].map((seq) => claim('validator 1', { seq: BigInt(seq) }));
+    for (const order of [
+      [corrected!, ahead!],
+      [ahead!, corrected!],
+    ]) {
+      const peers = book();
+      for (const one of order) peers.learn(learned(demoteFutureRecord(one, 4_000), 'other'), 0);
+      assert.equal(peers.get('node')?.entry.seq, 5_000n);
+    }
+  });
+
   it('keeps the two most recently connected nodes of one key', () => {
     const peers = book();
     peers.learn(learned(entry('node 3', { address: 'validator 1' }), 'x'), 0);
@@ -85,6 +97,8 @@ describe('the peer book', () => {
     const peers = book();
     peers.learn(learned(entry('met'), 'met', 1_000), 0);
     peers.learn(learned(entry('rumour'), 'met'), 0);
+    peers.learn(learned(entry('stored'), '', MET_BEFORE_START_MS), 0);
+    assert.ok(peers.get('stored'));
     assert.deepEqual(
       peers.listShareable(2_000).map(({ entry }) => entry.peerId),
       ['met'],

@@ -10,6 +10,8 @@ export const MAX_PER_ADDRESS = 2;
 const MAX_FAILURES = 32;
 /** An entry is shared with other peers for this long after its peer was last connected. */
 const SHARE_MS = 24 * 3_600_000;
+/** The largest difference between clocks that consensus can be set to allow. */
+const MAX_DRIFT_MS = 600_000;
 
 /** `metMs` of an entry from the peer file: long ago, so it is not shared until its peer confirms it again. */
 export const MET_BEFORE_START_MS = 1;
@@ -39,12 +41,20 @@ export interface KnownPeer {
   dialable: readonly Multiaddr[];
   /** Peer id of the peer that supplied the entry. */
   readonly source: string;
-  /** Wall-clock time at which the peer was last connected with this certificate. 0: unconfirmed. */
+  /** Monotonic time at which the peer was last connected with this certificate. 0: unconfirmed. */
   metMs: number;
   /** Dials since the peer last accepted this node. */
   failures: number;
   /** Earliest next dial, on the monotonic clock. */
   nextMs: number;
+}
+
+/**
+ * A record's sequence number is its time in ms. One from a clock that was ahead would outrank all records after the
+ * correction, so it gets the lowest rank instead.
+ */
+export function demoteFutureRecord(entry: PeerEntry, wallClockMs: number): PeerEntry {
+  return entry.seq > wallClockMs + MAX_DRIFT_MS ? { ...entry, seq: 0n } : entry;
 }
 
 type Report = Omit<KnownPeer, 'failures' | 'nextMs'>;
@@ -125,7 +135,7 @@ export class PeerBook {
 
   /** Entries that may be shared: recently confirmed ones only, so a false entry never travels more than one hop. */
   listShareable(nowMs: number): KnownPeer[] {
-    return this.all.filter(({ metMs }) => metMs > 0 && nowMs - metMs < SHARE_MS);
+    return this.all.filter(({ metMs }) => metMs > MET_BEFORE_START_MS && nowMs - metMs < SHARE_MS);
   }
 
   /** Adopts the certificate if it is confirmed or lasts longer. True on the entry's first confirmation. */

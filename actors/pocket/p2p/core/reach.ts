@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import { isLoopback, isPrivate } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { findAddressProblem } from './address.ts';

@@ -26,7 +26,8 @@ const OFFENCES = {
   hello_unchecked: 0,
   hello_malformed: TWICE,
   certificate_invalid: 25,
-  certificate_expired: 10,
+  /** Either clock may be wrong, and a ban would outlast its correction. */
+  certificate_expired: 0,
   frame_malformed: TWICE,
   frame_too_large: TWICE,
   /** A frame was not completed in time. Its stream is reset, but the cause may be a congested link. */

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { generateKeyPair } from '@libp2p/crypto/keys';
+import { AdaptiveTimeout } from '@libp2p/utils';
 import { p2pConfigSchema } from '../config.ts';
 import { until } from '../testing/network.ts';
 import { startPeer } from '../testing/scripted-peer.ts';
@@ -71,9 +72,25 @@ test('gossipsub learns of the disconnection of a peer that has opened no stream 
   await identify.identify(await host.dial(peer.getMultiaddrs()));
   await until(() => !subscribers().includes(0), 'both subscriptions');
 
-  const { now } = Date;
-  t.mock.method(Date, 'now', () => now() + DAY_MS);
+  const now = performance.now.bind(performance);
+  t.mock.method(performance, 'now', () => now() + DAY_MS);
   await peer.stop();
   await until(() => pubsub.getSubscribers(TOPIC).length === 0, 'the end of the subscription');
   assert.deepEqual(pubsub.getPeers(), []);
 });
+
+for (const stepMs of [DAY_MS, -DAY_MS]) {
+  test(`the timeout of pings is unchanged by a clock step of ${stepMs} ms, and by its correction`, (t) => {
+    const timeout = new AdaptiveTimeout({ minTimeout: 1_000 });
+    const { now } = Date;
+    let offsetMs = 0;
+    t.mock.method(Date, 'now', () => now() + offsetMs);
+    const timeouts = [0, stepMs, stepMs, 0, 0, 0].map((nextMs) => {
+      const signal = timeout.getTimeoutSignal();
+      offsetMs = nextMs;
+      timeout.cleanUp(signal);
+      return signal.timeout;
+    });
+    assert.deepEqual(timeouts, Array(6).fill(1_000));
+  });
+}

@@ -1,13 +1,13 @@
-import type { HealthCause } from '#api/health-reason.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream, StreamHandlerOptions } from '@libp2p/interface';
 import type { Registry } from 'prom-client';
+import type { HealthCause } from '#api/health-reason.ts';
 import type { Validator } from '#chain/consensus/validators.ts';
 import type { ByteList } from '#chain/encoding/byte-list.ts';
 import type { HashList } from '#chain/encoding/hash-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '#chain/sync/sync.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { watchClockSteps } from '#runtime/util/wall-clock.ts';
 import type { CompactProposals } from '../core/compact/compact-proposals.ts';
 import type { Violation } from '../core/score.ts';
 import { reconstructTree } from '../core/tree/reconstruct.ts';
@@ -58,6 +58,7 @@ export class Network {
   readonly #router: ConsensusRouter;
   readonly #connections: ConnectionManager;
   readonly #gossip: Gossiping;
+  #stopClockWatch = (): void => undefined;
 
   private constructor(base: Base, registry: Registry, events: NetworkEvents) {
     this.#base = base;
@@ -94,6 +95,11 @@ export class Network {
     this.#base.validators.start();
     this.#base.certificates.start();
     this.#dialling.admin.applyRules();
+    this.#stopClockWatch = watchClockSteps(this.#base.clock, (step_ms) => {
+      this.#base.log.info({ step_ms }, "this machine's clock was stepped");
+      // Under a wrong clock, one side refuses the other's certificate, and both back off for up to minutes.
+      this.#dialling.redialler.redialNow();
+    });
     if (this.#base.discovers) void this.#dialling.discovery.start();
     if (this.#base.isHidden && this.#base.config.peers.length > 0) {
       this.#base.log.warn('ignoring p2p.peers: a node with p2p.sentries dials only its sentries');
@@ -101,6 +107,7 @@ export class Network {
   }
 
   async stop(): Promise<void> {
+    this.#stopClockWatch();
     this.#connections.stop();
     this.#base.validators.stop();
     this.#dialling.dialer.stop();

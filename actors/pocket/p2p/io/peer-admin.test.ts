@@ -1,10 +1,9 @@
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { systemClock } from '#runtime/clock.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { DEFAULT_BAN_MS } from '../core/peer-control.ts';
 import { addressOfValidator, hexOf, startNode, type TestNode, until, untilValidators } from '../testing/network.ts';
 

@@ -1,5 +1,6 @@
-import type { Counter, Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import { metricFactory } from '#runtime/metrics/metric-factory.ts';
+import type { Counter } from '#runtime/metrics/plain-metrics.ts';
 import type { TreeEvent } from '../core/tree/host.ts';
 import type { BodySource } from '../protocol.ts';
 
@@ -32,9 +33,9 @@ export function treeMetrics(registry: Registry, dropped: Counter<'what'>) {
       'tree_requests',
       'Requests for a tree broadcast that the parent did not deliver in time. A rise indicates dead, silent or slow validators.',
     ),
-    duplicate: bodies.labels({ source: 'duplicate' }),
-    unannounced: dropped.labels({ what: 'tree_unannounced' }),
-    evicted: dropped.labels({ what: 'tree_evicted' }),
+    duplicate: { inc: () => bodies.inc({ source: 'duplicate' }) },
+    unannounced: { inc: () => dropped.inc({ what: 'tree_unannounced' }) },
+    evicted: { inc: () => dropped.inc({ what: 'tree_evicted' }) },
   };
   return {
     references,

@@ -1,8 +1,4 @@
 import type { TestContext } from 'node:test';
-import { splitByteList } from '#chain/encoding/byte-list.ts';
-import { findFreePort } from '#runtime/testing/free-port.ts';
-import { toArrays } from '#wasm/slices.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { type Logger, pino } from 'pino';
@@ -12,6 +8,7 @@ import type { PersistenceProtocol, Tip } from '#actors/pocket/persistence/protoc
 import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
 import { certificateSignBytes, encodeCertificate } from '#chain/consensus/certificate.ts';
 import { addressOf } from '#chain/encoding/address.ts';
+import { splitByteList } from '#chain/encoding/byte-list.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '#chain/genesis/genesis.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
@@ -21,8 +18,10 @@ import { type Clock, systemClock } from '#runtime/clock.ts';
 import { CodedError } from '#runtime/errors.ts';
 import type { Protocol } from '#runtime/messaging/protocol.ts';
 import { systemRandom } from '#runtime/random.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
 import { until as pollUntil } from '#test/support/command.ts';
 import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { toArrays } from '#wasm/slices.ts';
 import { p2pConfigSchema } from '../config.ts';
 import type { Violation } from '../core/score.ts';
 import { Network } from '../io/network.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { packAmounts, packBalances } from '#chain/state/balance-list.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { BalanceTable } from './balance-table.ts';
 import { withHeight } from './history/balance-pages.ts';
 
@@ -20,7 +20,7 @@ test('sorted balances have the heights of their last changes, and later blocks d
   assert.deepEqual(Buffer.from(step.value), expected);
 });
 
-test('a block changes exactly its own balances, whatever was read before it', () => {
+test('a block changes exactly its own balances, whatever was read before it', async () => {
   const accounts = fc.shuffledSubarray([...Array(40).keys()]);
   const block = accounts.chain((read) => fc.tuple(fc.constant(read), fc.oneof(fc.subarray(read), accounts)));
   const property = fc.property(fc.array(block), (blocks) => {
@@ -42,5 +42,5 @@ test('a block changes exactly its own balances, whatever was read before it', ()
       );
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  await fc.assert(property);
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '#chain/blocks/block.ts';
 import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 import { joinHashes } from '#chain/encoding/hash-list.ts';
@@ -13,6 +12,7 @@ import { decodeReplayGroup, MAX_GROUP_KEYS } from '#chain/state/replay-group.ts'
 import { testValidators } from '#chain/testing/fixtures.ts';
 import { packReceipts } from '#chain/transactions/receipts.ts';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha3_256, sha256 } from '#wasm/hash/hash.ts';
 import { TrieKernel } from '#wasm/trie/trie.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
@@ -208,7 +208,7 @@ function namedRoots(trees: Header['stateTreeHashes']): string[] {
   return trees.filter(({ name }) => name !== 'params').map(({ name, root }) => `${name} ${toHex(root)}`);
 }
 
-it('on every branch, has the balances and replay keys of a plain model, before and after version 3 begins', () => {
+it('on every branch, has the balances and replay keys of a plain model, before and after version 3 begins', async () => {
   const step = fc.record({
     /** Counted back from the newest state. */
     parent: fc.constantFrom(0, 0, 0, 1, 2),
@@ -258,7 +258,7 @@ it('on every branch, has the balances and replay keys of a plain model, before a
       }
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 it('splits the keys of a large block into leaves that fit a snapshot, and refuses an expired transaction', () => {
@@ -283,7 +283,7 @@ function executeEmpty(chain: ChainState, header: Header): StagedBlock {
   return chain.execute({ header, body: none, receipts: packReceipts([]), balances: none, changes });
 }
 
-it('keeps its invariants when headers lie, and when saves end late, twice or after a rival is committed', () => {
+it('keeps its invariants when headers lie, and when saves end late, twice or after a rival is committed', async () => {
   const wrong = sha256(none);
   const lie = fc.constantFrom<Partial<Header>>(
     { height: 0n },
@@ -311,7 +311,7 @@ it('keeps its invariants when headers lie, and when saves end late, twice or aft
       chain.checkInvariants();
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 15 });
+  await fc.assert(property, { numRuns: 15 });
 });
 
 it('stops a caller that stages a block twice or without its parent, or commits out of order', () => {
@@ -325,7 +325,7 @@ it('stops a caller that stages a block twice or without its parent, or commits o
   chain.checkInvariants();
 });
 
-it('reaches the same states, and keeps no more memory, whatever was hashed in advance', () => {
+it('reaches the same states, and keeps no more memory, whatever was hashed in advance', async () => {
   const rowsOf = (number: number): AccountRow[] => [{ address: new Uint8Array(20).fill(number), amount: 1n }];
   const memories = [new TrieKernel(), new TrieKernel()];
   const step = fc.tuple(fc.constantFrom('prehash', 'onTip', 'onStaged', 'commit'), fc.nat(2));
@@ -346,7 +346,7 @@ it('reaches the same states, and keeps no more memory, whatever was hashed in ad
     });
     assert.deepEqual(prehashing, plain);
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
   const [plainBytes, prehashingBytes] = memories.map((memory) => StateTries.empty(memory).othersBytes);
   assert.equal(prehashingBytes, plainBytes);
 });

@@ -61,10 +61,8 @@ export async function testDatabases(): Promise<TestDatabases> {
     }
     return urlOf(schema);
   };
-  const copyOnce = (schema: string, template: string): Promise<string> => {
-    if (!created.has(schema)) created.set(schema, copy(schema, template));
-    return created.get(schema)!;
-  };
+  const copyOnce = (schema: string, template: string): Promise<string> =>
+    created.getOrInsertComputed(schema, () => copy(schema, template));
   const drop = async (schema: string): Promise<void> => {
     if (created.delete(schema)) await administer(`drop database "${prefix}${schema}" with (force)`);
   };

@@ -18,12 +18,8 @@ export async function withDatabase<T>(
   schema: string,
   work: (database: Database) => Promise<T>,
 ): Promise<T> {
-  const database = openDatabase(url, schema);
-  try {
-    return await work(database);
-  } finally {
-    await database.close();
-  }
+  await using database = openDatabase(url, schema);
+  return await work(database);
 }
 
 /** Creates a schema of a version, or migrates it to that version. */

@@ -10,7 +10,7 @@ import type { HttpCallResult } from '#runtime/io/http/client.ts';
 import { findRequestProblem } from '../wire/http-policy.ts';
 import { parseRequest } from '../wire/json-rpc.ts';
 import { MethodPolicy } from '../wire/method-policy.ts';
-import { findRestricted } from '../wire/restricted-requests.ts';
+import { findRestricted, findRestrictedBelow } from '../wire/restricted-requests.ts';
 import { streamPolicyFor } from '../wire/stream-policy.ts';
 import { BackendClient, type BackendRequest } from './backend-client.ts';
 import { BackendMonitor, isLackOfRoom } from './backend-monitor.ts';
@@ -175,10 +175,9 @@ export class Backend {
 
   #isRestricted(request: HttpRequest): boolean {
     const isLifted = (name: string): boolean => this.#methods.lifts(name);
-    if (findRestricted(request, isLifted) !== undefined) return true;
-    if (request.path === '/') return false;
-    // The backend's URL may hold the first part of a restricted path.
-    return findRestricted({ path: this.#client.url.toTarget(request.path), body: NOTHING }, isLifted) !== undefined;
+    return (
+      (findRestricted(request, isLifted) ?? findRestrictedBelow(this.#client.url, request, isLifted)) !== undefined
+    );
   }
 
   async #send(request: BackendRequest, options: CallOptions): Promise<HttpCallResult> {

@@ -70,7 +70,7 @@ export const backendSchema = z.strictObject({
       'Maximum number of cheap JSON-RPC reads, such as eth_getBalance, that are joined into one backend request. If it fails, they are sent singly. 0 or 1 turns joining off. Do that if a load balancer in front of the backend mishandles batches.',
     ),
   allowed_methods: namePatternsSchema.describe(
-    'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"]. Those that sign with the accounts of the backend or administer it are served only if they are named: ["*", "/*", "eth_sendTransaction"].',
+    'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"]. A method that is not known to read or to submit something already signed is served only if it is named, and so are administrative paths, DELETE, PUT and PATCH: ["*", "/*", "eth_sendTransaction", "DELETE"].',
   ),
   denied_methods: namePatternsSchema.describe(
     'Methods and paths that are never served, for example ["debug_*", "txpool_*"].',

@@ -26,7 +26,7 @@ test('a claim is admitted only if the balance covers its proof and those of the 
 test('a low balance is reported until the key is funded', async () => {
   const clock = new VirtualClock(0);
   let balance = 199_999;
-  const api = { call: (async () => ({ balance: BigInt(balance) })) as never };
+  const api = { call: (async () => ({ coins: [{ amount: String(balance) }] })) as never };
   const chain = { params: RELAY_PARAMS };
   const monitor = new BalanceMonitor({ kind: 'claim', addresses: ['aa'], api, chain, clock, log });
   await monitor.start();

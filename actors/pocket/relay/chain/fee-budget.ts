@@ -1,16 +1,17 @@
-import { getBalance } from '#api/routes/holders/accounts.ts';
+import { getAccount } from '#api/routes/holders/accounts.ts';
 import { tokenName } from '#api/text/amounts.ts';
 import type { Params } from '#chain/governance/protocol-state.ts';
 import { submissionFees } from '#chain/transactions/fees.ts';
-import { type Caller, PINNED } from './node-api.ts';
+import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 
 /**
- * uPOKT of an account. A balance beyond 2^53 is rounded, which does not matter beside a fee.
- * @param height 0 is the node's tip
+ * uPOKT of an account.
+ * @param height by default, the node's tip
  * @throws the errors of NodeApi
  */
-export async function fetchBalance(api: Caller, address: string, height = 0n): Promise<bigint> {
-  return BigInt((await api.call(getBalance, { address, height }, PINNED)).balance);
+export async function fetchBalance(api: Caller, address: string, height?: bigint): Promise<bigint> {
+  const { coins } = await api.call(getAccount, { address, height }, PINNED);
+  return convertAnswer('account', () => BigInt(coins[0]!.amount));
 }
 
 /**

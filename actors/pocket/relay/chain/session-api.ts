@@ -23,17 +23,18 @@ export const NO_SESSION = ['SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
 export const OPEN_SESSION = { ...PINNED, isBehind: (result: unknown) => hasCode(result, 'SESSION_UNKNOWN') };
 
 /**
- * @param height any height in the session; 0 selects the session of the next block
+ * @param height any height in the session, or undefined for the session of the next block
  * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, RELAYS_NOT_BEGUN, and the errors of NodeApi
  */
 export async function fetchSession(
   api: Caller,
   application: string,
   service: string,
-  height: bigint,
+  height: bigint | undefined,
   options?: CallOptions,
 ): Promise<Session> {
-  const request = { app_address: application, chain: service, session_height: height };
+  // The first session begins at 0, which no request can name.
+  const request = { app_address: application, chain: service, session_height: height === 0n ? 1n : height };
   const json = await api.call(getSession, request, options);
   return convertAnswer('session', () => toSession(json));
 }

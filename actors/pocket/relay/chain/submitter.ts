@@ -54,8 +54,8 @@ export class Submitter {
     return this.#networkId;
   }
 
-  /** uPOKT of an account. @param height 0 is the node's tip */
-  balance(address: string, height = 0n): Promise<bigint> {
+  /** uPOKT of an account. @param height by default, the node's tip */
+  balance(address: string, height?: bigint): Promise<bigint> {
     return fetchBalance(this.#api, address, height);
   }
 
@@ -64,8 +64,7 @@ export class Submitter {
    * on a branch that was rolled back, and could not be proved.
    */
   async isForeign(sessionId: Uint8Array, application: string, service: string, height: bigint): Promise<boolean> {
-    // Height 0 would select the next session.
-    const lookup = fetchSession(this.#api, application, service, height || 1n, OPEN_SESSION);
+    const lookup = fetchSession(this.#api, application, service, height, OPEN_SESSION);
     const session = await orNull(lookup, ...NO_SESSION);
     return session !== null && !equalBytes(session.session_id, sessionId);
   }

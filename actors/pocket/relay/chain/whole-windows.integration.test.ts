@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { SessionRequest } from '#actors/pocket/persistence/protocol.ts';
 import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
 import { testDatabase } from '#actors/pocket/utility/testing/database.ts';
@@ -22,6 +21,7 @@ import { hashParams } from '#chain/governance/params-hash.ts';
 import { hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
 import type { SessionWindows } from '#chain/relays/windows.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { RelayOperator } from '#test/support/relays/relay-operator.ts';
 import { ChainRules } from './chain-rules.ts';
 import { NodeApi } from './node-api.ts';
@@ -68,12 +68,12 @@ function genesisOf({ settings, params }: Scenario, servicers: readonly TestKey[]
 /** The real mempool, ledger, database and API of one node. */
 async function startNetwork(genesis: string) {
   const schema = `network_${networks++}`;
-  const ledger = await database.startNode(schema, genesis);
+  const ledger = await database.startLedger(schema, genesis);
   const peers = healthyPeers();
-  peers.utility.submit = async (body) => submitReply(await ledger.submit(...submitted(body)));
+  peers.utility.submit = async (body) => submitReply(await ledger.trySubmit(...submitted(body)));
   Object.assign(peers.persistence, {
-    session: (request: SessionRequest) => ledger.persistence.ask('session', request),
-    sessions: () => ledger.persistence.ask('sessions', {}),
+    session: (request: SessionRequest) => ledger.peer.ask('session', request),
+    sessions: () => ledger.peer.ask('sessions', {}),
   });
   const node = await startNode(peers, {}, { url: database.urlOf(schema), schema }, '', NETWORK);
   const api = new NodeApi({ url: node.url, address_file: '' });
@@ -81,13 +81,13 @@ async function startNetwork(genesis: string) {
   return {
     api,
     directory: join(database.home, `${schema}_operators`),
-    nextSession: () => ledger.persistence.ask('session', { application: APP.address, service: '0001', height: 0n }),
+    nextSession: () => ledger.peer.ask('session', { application: APP.address, service: '0001', height: 0n }),
     stakeOf: async (type: string, { hex }: TestKey) => BigInt((await node.query(type, { address: hex })).staked_amount),
     govern: (message: Message, height: bigint) =>
-      ledger.submit(signMessage(message, GOVERNOR, { validUntilHeight: height + 1n })),
+      ledger.trySubmit(signMessage(message, GOVERNOR, { validUntilHeight: height + 1n })),
     async decide(): Promise<ChainTip> {
       await ledger.decide();
-      const { height, params } = await ledger.persistence.ask('params', { at: null });
+      const { height, params } = await ledger.peer.ask('params', { at: null });
       await rules.update(height, hashParams(new Map(params)));
       return { height, params: rules.params!, sessionRules: (start) => rules.ofSession(start) };
     },
@@ -204,16 +204,15 @@ function scenarios(version: number): fc.Arbitrary<Scenario> {
 
 for (let version = 1; version <= LATEST_VERSION; version++) {
   test(`any one block of each window is enough to be paid, from protocol version ${version}`, async () => {
-    const property = fc.asyncProperty(scenarios(version), async (scenario) => {
+    const property = fc.property(scenarios(version), async (scenario) => {
       assert.deepEqual(await run(scenario), new Array(hasRule(version, 'reports') ? 12 : 6).fill('paid'));
     });
     const seed = Number(process.env.SEED ?? 1) + version;
     await fc.assert(property, {
       seed,
       numRuns: Number(process.env.RUNS ?? 1),
-      unbiased: true,
+      plugins: [fc.unbiased()],
       endOnFailure: true,
-      includeErrorInReport: true,
     });
   });
 }

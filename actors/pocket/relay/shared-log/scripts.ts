@@ -3,8 +3,11 @@ import { defineScript } from '#runtime/io/valkey/valkey.ts';
 
 /** The Lua scripts of the shared logs. README.md describes the keys. Only ADMIT is refused when memory is full. */
 
-/** A key expires this long after its last use. The miner with the lease uses every unsettled log at every block. */
-const EXPIRY_S = 24 * 60 * 60;
+/**
+ * A key expires this long after its last use. The miner with the lease uses every unsettled log at every block. Expiry
+ * follows the server's wall clock, so it leaves room for a step of days.
+ */
+const EXPIRY_S = 7 * 24 * 60 * 60;
 const ALWAYS = { runsWhenFull: true };
 const LOG_KEYS = 'local state, seen, records = KEYS[1], KEYS[2], KEYS[3]';
 const KEEP_KEYS = `for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, ${EXPIRY_S}) end`;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { MAX_RELAYS } from '#chain/relays/relay.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import {
   decodeAnswers,
   decodeFrame,
@@ -31,24 +31,24 @@ const signedAnswers = fc
   .record({ signature: bytesOf(64), answers: fc.array(answer, { minLength: 1, maxLength: 5 }) })
   .map((one) => ({ ...one }));
 
-test('a frame decodes to what was encoded', () => {
+test('a frame decodes to what was encoded', async () => {
   const [type, value] = [fc.constantFrom(...Object.values(FRAME)), fc.integer({ min: 0, max: 2 ** 32 - 1 })];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ type, id, value, data: fc.uint8Array() }), (frame) => {
       const bytes = encodeFrame(frame.type, frame.id, frame.value, frame.data);
       assert.deepEqual(decodeFrame(new Uint8Array(bytes)), { ...frame });
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(signedAnswers, (signed) => {
       assert.deepEqual(decodeAnswers(decodeFrame(new Uint8Array(encodeAnswersFrame(signed)))), signed);
     }),
   );
 });
 
-test('a damaged frame is rejected with a code, or is the only encoding of what it decodes to', () => {
+test('a damaged frame is rejected with a code, or is the only encoding of what it decodes to', async () => {
   const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), cut: fc.oneof(fc.constant(0), fc.nat(80)) });
-  fc.assert(
+  await fc.assert(
     fc.property(signedAnswers, damage, fc.uint8Array({ maxLength: 2 }), (signed, { at, byte, cut }, tail) => {
       const whole = encodeAnswersFrame(signed);
       whole[at % whole.length] = byte;
@@ -86,7 +86,7 @@ test('the fullest group of answers fits into one frame', () => {
   assert.equal(encodeAnswersFrame({ signature: new Uint8Array(64), answers }).length, MAX_FRAME_BYTES);
 });
 
-test('the seal of a stream covers its data, its message boundaries and its end', () => {
+test('the seal of a stream covers its data, its message boundaries and its end', async () => {
   const parts = fc.array(fc.tuple(fc.nat(3), fc.uint8Array({ maxLength: 2, max: 1 })), { maxLength: 3 });
   const stream = fc.tuple(parts, fc.nat(1));
   const resultOf = ([list, end]: [[number, Uint8Array][], number]): string => {
@@ -94,7 +94,7 @@ test('the seal of a stream covers its data, its message boundaries and its end',
     for (const [flags, data] of list) intervals.addPart(flags, data);
     return String(intervals.end(end));
   };
-  fc.assert(
+  await fc.assert(
     fc.property(stream, stream, (a, b) => {
       assert.equal(resultOf(a) === resultOf(b), JSON.stringify(a) === JSON.stringify(b));
     }),

@@ -8,7 +8,7 @@ export const RELAYS_PATH = '/v1/relays';
 export const SUBPROTOCOL = 'potoroo.relay.1';
 /** Request header: the largest answer that the gateway accepts. */
 export const MAX_ANSWER_HEADER = 'relay-max-answer-bytes';
-/** Request header, with the value 1: the gateway accepts a backend's close reason in an END frame. */
+/** Request header, with the value 1. Without it, a servicer of 2.0.0 leaves a backend's close reason out of END. */
 export const CLOSE_REASONS_HEADER = 'relay-close-reasons';
 /** The close code with which a servicer states that it has executed no relay that it left unanswered. */
 export const DRAINED_CLOSE_CODE = 4_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { filterRequestHeaders, filterResponseHeaders, findRequestProblem } from './http-policy.ts';
 
 const isAllowed = (path: string, method = 'GET'): boolean => findRequestProblem({ method, path }) === null;
@@ -31,7 +31,7 @@ test('ordinary paths are allowed', () => {
   );
 });
 
-test('no allowed path leaves its prefix, however often a server decodes it', () => {
+test('no allowed path leaves its prefix, however often a server decodes it', async () => {
   const piece = fc.constantFrom(
     '/',
     '\\',
@@ -58,7 +58,7 @@ test('no allowed path leaves its prefix, however often a server decodes it', () 
       text = text.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
     }
   });
-  fc.assert(property, { numRuns: 5_000, seed: Number(process.env.SEED ?? 1) });
+  await fc.assert(property, { numRuns: 5_000 });
 });
 
 test('only the listed methods are allowed', () => {

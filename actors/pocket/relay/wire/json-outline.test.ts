@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { nearlyJson } from '#chain/testing/json-texts.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { MAX_WHOLE_LENGTH, outlineJson } from './json-outline.ts';
 import { countValues, parseJson } from './json-text.ts';
 
@@ -27,13 +27,13 @@ test('an outline is small whatever the shape, and keeps the id after the result'
   }
 });
 
-test('only JSON has an outline', () => {
+test('only JSON has an outline', async () => {
   const padding = JSON.stringify('a'.repeat(MAX_WHOLE_LENGTH));
   const check = (part: string): void => {
     const text = `{"a":${part},"b":${padding}}`;
     assert.equal(outlineJson(text) === undefined, parseJson(text) === undefined);
   };
-  fc.assert(fc.property(nearlyJson, check), { numRuns: 500 });
+  await fc.assert(fc.property(nearlyJson, check), { numRuns: 500 });
 });
 
 test('a large log keeps its topics', () => {

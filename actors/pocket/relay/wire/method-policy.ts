@@ -1,7 +1,7 @@
 import type { ParsedRequest } from './json-rpc.ts';
+import { isSpecificPattern } from './known-methods.ts';
 import { NamePatterns } from './name-patterns.ts';
 import { parseTarget } from './request-target.ts';
-import { isRestrictedEntry } from './restricted-methods.ts';
 
 /** How much of a client's method name or path an error message repeats. */
 const MAX_SHOWN = 100;
@@ -11,6 +11,13 @@ export function quoteName(name: string): string {
   return JSON.stringify(name.slice(0, MAX_SHOWN));
 }
 
+interface MethodLists {
+  readonly allowed_methods: readonly string[];
+  readonly denied_methods: readonly string[];
+  /** A method that the operator has declared a read is known, like those of the table. */
+  readonly read_methods?: readonly string[];
+}
+
 /** An allow list and a deny list of methods and paths. A request that a server could read in two ways is denied. */
 export class MethodPolicy {
   readonly isActive: boolean;
@@ -18,18 +25,22 @@ export class MethodPolicy {
   readonly #denied: NamePatterns;
   readonly #lifted: NamePatterns;
 
-  constructor(lists: { readonly allowed_methods: readonly string[]; readonly denied_methods: readonly string[] }) {
+  constructor(lists: MethodLists) {
     this.#allowed = new NamePatterns(lists.allowed_methods);
     this.#denied = new NamePatterns(lists.denied_methods);
-    this.#lifted = new NamePatterns(
-      lists.allowed_methods.filter((entry) => !entry.endsWith('*') || isRestrictedEntry(entry)),
-    );
-    this.isActive = !this.#allowed.isEmpty || !this.#denied.isEmpty;
+    const reads = lists.read_methods?.filter((entry) => !entry.startsWith('/')) ?? [];
+    const named = [...lists.allowed_methods, ...reads].filter((one) => !one.endsWith('*') || isSpecificPattern(one));
+    // The path `/dial_peers` names that method too, but `/wallet*` names no method.
+    const asMethods = named.flatMap((entry) => /^\/(\w+)\/?$/.exec(entry)?.[1] ?? []);
+    this.#lifted = new NamePatterns([...named, ...asMethods]);
+    // Such a list only adds restricted names, so it must not refuse the bodies that pass without a list.
+    const allowsAll = lists.allowed_methods.includes('*') && lists.allowed_methods.includes('/*');
+    this.isActive = !(this.#allowed.isEmpty || allowsAll) || !this.#denied.isEmpty;
   }
 
-  /** True if `allowed_methods` names a restricted method or path, also in the form `/method`. */
+  /** True if the lists name a path, an HTTP method or a JSON-RPC method that needs to be named. */
   lifts(name: string): boolean {
-    return this.#lifted.has(name) || this.#lifted.has(`/${name}`);
+    return this.#lifted.has(name);
   }
 
   /** Returns why the request is denied, or null if it may be relayed. */

@@ -1,8 +1,11 @@
 /** Finds the methods that a lenient server could read from a body, in linear time and without parsing it. */
 
-/** The value of a `method` key in JSON, in lenient JSON or in a form. Nothing is captured if a comment hides it. */
+/**
+ * The value of a `method` key in JSON, in lenient JSON or in a form, up to the first letter of a second word. Nothing is
+ * captured if a comment hides it. Web frameworks take `_method` for the HTTP method.
+ */
 const METHOD_VALUE =
-  /(?:["']method["']|(?:^|[&;{,])\s{0,64}method)(?=\s*(?:\/[/*]|[:=][\s"'[]*(?:\/[/*]|([\w.]{1,200}))))/gi;
+  /(?:["']_?method["']|(?:^|[&;{,])\s{0,64}_?method)(?=\s*(?:\/[/*]|[:=][\s"'[]*(?:\/[/*]|([^\s"'&,;[\]{}]{1,200}(?: \w)?))))/gi;
 const NEEDS_DECODING = /[\0\\%\u0080-\uffff]/;
 const QUOTE = 0x22;
 const PERCENT = 0x25;

@@ -29,7 +29,7 @@ export class NamePatterns {
     this.#exact = new Set(lower.map((entry) => entry.replace(/(?<=.)\/$/, '')));
     const prefixes = lower
       .filter((entry) => entry.endsWith('*'))
-      .map((entry) => entry.slice(0, -1).replace(/\W/g, '\\$&') || '(?!/)');
+      .map((entry) => RegExp.escape(entry.slice(0, -1)) || '(?!/)');
     this.#prefixes = prefixes.length === 0 ? null : new RegExp(`^(?:${prefixes.join('|')})`);
   }
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { hasCode } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { cached } from './cached.ts';
 import { toJson } from './json.ts';
 import { Limiter } from './limiter.ts';
 import { paginate, rangeOf } from './paging.ts';
 
-test('JSON output matches JSON.stringify for values without a bigint', () => {
-  fc.assert(
+test('JSON output matches JSON.stringify for values without a bigint', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.equal(toJson(value), JSON.stringify(value));
       for (const large of [2n ** 53n - 1n, 2n ** 53n + 1n])
@@ -19,16 +19,16 @@ test('JSON output matches JSON.stringify for values without a bigint', () => {
   assert.equal(toJson({ a: undefined, b: [undefined], c: Number.NaN }), '{"b":[null],"c":null}');
 });
 
-test('a bigint of any size is encoded as an exact JSON integer', () => {
-  fc.assert(
+test('a bigint of any size is encoded as an exact JSON integer', async () => {
+  await fc.assert(
     fc.property(fc.bigInt(), (value) => {
       assert.equal(toJson({ value, list: [value] }), `{"value":${value},"list":[${value}]}`);
     }),
   );
 });
 
-test('pages cover every item once', () => {
-  fc.assert(
+test('pages cover every item once', async () => {
+  await fc.assert(
     fc.property(fc.nat(5_000), fc.integer({ min: 1, max: 1_000 }), (total, perPage) => {
       const { total_pages } = paginate({ page: 1, per_page: perPage }, total);
       let next = 0;
@@ -45,8 +45,8 @@ test('pages cover every item once', () => {
   );
 });
 
-test('a limiter never exceeds its limit, except for a single oversized item', () => {
-  fc.assert(
+test('a limiter never exceeds its limit, except for a single oversized item', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(12), fc.boolean()), { maxLength: 60 }), (steps) => {
       const gate = new Limiter(10, 'some.limit');
       const held: { cost: number; leave: () => void }[] = [];

@@ -6,9 +6,9 @@ const ADDRESS = plainJson('address', '([0-9a-f]{40})|([a-z]{2,16}1[0-9a-z]{38})'
 const HASH = /^\{"hash": ?"([0-9a-f]{64})"\}\n?$/;
 const TRANSACTION = plainJson('raw_hex_bytes', '([0-9a-fA-F]+)', 'wait_ms');
 
-/** An object with a string and an optional safe integer. Python's encoder adds the spaces, and Go's the newline. */
+/** An object with a string and an optional positive safe integer. Python's encoder adds the spaces, and Go's the newline. */
 function plainJson(textKey: string, text: string, integerKey: string): RegExp {
-  return new RegExp(`^\\{"${textKey}": ?"(?:${text})"(?:, ?"${integerKey}": ?(0|[1-9]\\d{0,14}))?\\}\\n?$`);
+  return new RegExp(`^\\{"${textKey}": ?"(?:${text})"(?:, ?"${integerKey}": ?([1-9]\\d{0,14}))?\\}\\n?$`);
 }
 
 export function parsePlainAddress(json: string, prefix: string): { address: string; height: bigint } | null {

@@ -1,11 +1,9 @@
-import { HIDDEN, withoutPassword } from '#runtime/logging/secrets.ts';
+import { hideUrls } from '#runtime/logging/hide-urls.ts';
+import { HIDDEN } from '#runtime/logging/secrets.ts';
 
 /** Leading digits of a hash or key that are kept: enough to find a block. */
 const SHOWN_DIGITS = 8;
 
-const URL_LIKE = /\b(?!file:)[a-z][a-z0-9+.-]*:\/\/[^\s"'`<>]+/gi;
-/** URLs of services often have an API key in the path or query. It is recognized as a mix of letters and digits. */
-const KEY_IN_URL = /(?<=[/=])(?=[a-z_-]*\d)(?=[\d_-]*[a-z])[\w-]{16,}/gi;
 const CREDENTIALS = /\b(bearer|basic)\s+[\w.~+/-]{8,}=*/gi;
 /** `password=…`, `"secret": "…"`, `token …`, in any spelling. */
 const NAMED =
@@ -18,8 +16,7 @@ const LONG_TEXT = /(?<![\w+/=-])((?:file:\/\/)?\/(?:[a-z]+|Users)\/[^\s:)]+)|[A-
 
 /** Removes possible passwords and keys from an error text. */
 export function redactText(text: string): string {
-  return text
-    .replace(URL_LIKE, (url) => withoutPassword(url).replace(KEY_IN_URL, HIDDEN))
+  return hideUrls(text)
     .replace(CREDENTIALS, (_all, scheme: string) => `${scheme} ${HIDDEN}`)
     .replace(NAMED, (_all, name: string) => `${name}${HIDDEN}`)
     .replace(LONG_HEX, (hex) => `${hex.slice(0, SHOWN_DIGITS)}…`)

@@ -1,13 +1,19 @@
 import type { ConsensusState } from '#actors/pocket/consensus/protocol.ts';
 import { isForeignOutput } from '#actors/pocket/relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '#actors/pocket/utility/protocol.ts';
-import { DEFAULT_TIMING } from '#api/client/lifetime.ts';
 import { renderReason } from '#api/health-reason.ts';
-import { type Health, USUAL_EMPTY_INTERVAL_MS } from '#api/routes/node.ts';
+import type { Health } from '#api/routes/node.ts';
 import { DEFAULT_TOKEN, renameToken } from '#chain/encoding/token-name.ts';
 import { cached } from '../core/cached.ts';
-import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
-import { probe, toProbeResult } from '../core/health/probe.ts';
+import {
+  answered,
+  canServeQueries,
+  computeHealth,
+  type NodeHealth,
+  type ProbeResult,
+  type ProbeResults,
+} from '../core/health/health.ts';
+import { lastingProbe, probe, toProbeResult } from '../core/health/probe.ts';
 import type { OwnValidator } from '../core/health/validator-status.ts';
 import { networkWarnings, otherNetworkWarnings, standbyWarnings } from '../core/health/warnings.ts';
 import type { Serializable } from '../core/json.ts';
@@ -36,11 +42,12 @@ export function createNodeState(context: ApiContext): NodeState {
   const { clock, consensus } = context;
   const validator = latestValidator(context);
   const delivery = latestDelivery(context);
+  const terms = latestTerms(context);
   const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(context));
   const inOwnToken = (text: string): string => renameToken(text, context.token);
   const report = cached(clock, HEALTH_CACHE_MS, async () => {
     const [{ otherNetworks, ...health }, found] = await Promise.all([
-      askHealth(context, validator, delivery()),
+      askHealth(context, validator, delivery(), terms()),
       warnings().catch(() => []),
     ]);
     const all = [
@@ -54,7 +61,9 @@ export function createNodeState(context: ApiContext): NodeState {
       network_id: context.networkId,
       address_prefix: context.addressPrefix,
       ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
-      ...unusualTiming(context),
+      tx_window_blocks: context.txWindowBlocks,
+      block_interval_ms: context.blockIntervalMs,
+      empty_block_interval_ms: context.emptyBlockIntervalMs,
       ...(!context.config.diagnostics && { diagnostics: false }),
       ...(all.length > 0 && { warnings: all }),
     };
@@ -67,18 +76,6 @@ export function createNodeState(context: ApiContext): NodeState {
   };
 }
 
-function unusualTiming({
-  txWindowBlocks,
-  blockIntervalMs,
-  emptyBlockIntervalMs,
-}: ApiContext): Pick<Health, 'tx_window_blocks' | 'block_interval_ms' | 'empty_block_interval_ms'> {
-  return {
-    ...(txWindowBlocks !== DEFAULT_TIMING.txWindowBlocks && { tx_window_blocks: txWindowBlocks }),
-    ...(blockIntervalMs !== DEFAULT_TIMING.blockIntervalMs && { block_interval_ms: blockIntervalMs }),
-    ...(emptyBlockIntervalMs !== USUAL_EMPTY_INTERVAL_MS && { empty_block_interval_ms: emptyBlockIntervalMs }),
-  };
-}
-
 async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const [{ validators }, { params }] = await Promise.all([
@@ -88,30 +85,31 @@ async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
   return networkWarnings(new Map(params), validators);
 }
 
-/** Reads the node's own validator. If that fails or is slow, the last result stands, so a problem does not flicker. */
+/** Reads the node's own validator. */
 function latestValidator({ clock, queries, outputAddresses }: ApiContext): ValidatorReader {
   const read = createValidatorReader(clock, queries, (address, output) =>
     isForeignOutput(address, output, outputAddresses),
   );
-  let latest: OwnValidator | null = null;
-  return (address) =>
-    new Promise((resolve) => {
-      const cancel = clock.after(HEALTH_TIMEOUT_MS, () => resolve(latest));
-      void toProbeResult(read(address)).then((found) => {
-        if ('answer' in found) latest = found.answer;
-        cancel();
-        resolve(latest);
-      });
-    });
+  const latest = lastingProbe<OwnValidator | null>(clock, HEALTH_TIMEOUT_MS);
+  return async (address) => answered(await latest(() => read(address))) ?? null;
 }
 
-/** Asks utility about the accepted transactions. If it does not respond, the last result stands. */
-function latestDelivery({ utility }: ApiContext): () => Promise<DeliveryStatus | null> {
-  let latest: DeliveryStatus | null = null;
-  return async () => {
-    latest = await utility.ask('delivery', {}, { timeoutMs: DELIVERY_TIMEOUT_MS }).catch(() => latest);
-    return latest;
-  };
+/** Asks utility about the accepted transactions. */
+function latestDelivery({ clock, utility }: ApiContext): () => Promise<DeliveryStatus | null> {
+  const latest = lastingProbe<DeliveryStatus>(clock, DELIVERY_TIMEOUT_MS);
+  return async () => answered(await latest((patient) => utility.ask('delivery', {}, patient))) ?? null;
+}
+
+type Terms = Pick<ProbeResults, 'params' | 'stateBytes'>;
+
+/** Asks persistence for the parameters at the tip, which give the protocol version and the prices. */
+function latestTerms({ clock, persistence }: ApiContext): () => Promise<ProbeResult<Terms>> {
+  const latest = lastingProbe<Terms>(clock, HEALTH_TIMEOUT_MS);
+  return () =>
+    latest(async (patient) => {
+      const { params, stateBytes } = await persistence.ask('params', { at: null }, patient);
+      return { params: new Map(params), stateBytes };
+    });
 }
 
 /** Queries every component and the supervisor. */
@@ -119,6 +117,7 @@ async function askHealth(
   context: ApiContext,
   validator: ValidatorReader,
   delivery: Promise<DeliveryStatus | null>,
+  pendingTerms: Promise<ProbeResult<Terms>>,
 ): Promise<NodeHealth & { readonly otherNetworks: readonly string[] }> {
   const { clock, queries, consensus, p2p, persistence, supervisor } = context;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
@@ -128,13 +127,10 @@ async function askHealth(
     p2p: probe(clock, HEALTH_TIMEOUT_MS, (patient) => p2p.ask('peers', {}, patient)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: null })),
-    params: persistence.ask('params', { at: null }, options).then(
-      ({ params, stateBytes }) => ({ params: new Map(params), stateBytes }),
-      () => ({ params: null }),
-    ),
     supervisor: probe(clock, HEALTH_TIMEOUT_MS, (patient) => supervisor.ask('status', {}, patient)),
   };
-  const [database, network] = [await pending.database, await pending.p2p];
+  const [database, network, terms] = [await pending.database, await pending.p2p, await pendingTerms];
+  const { fault } = await pending.persistence;
   // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
   const address = 'answer' in database && 'answer' in network ? network.answer.self.address : '';
   const health = computeHealth({
@@ -142,8 +138,9 @@ async function askHealth(
     validator: address === '' ? null : await validator(address),
     consensus: await pending.consensus,
     p2p: network,
-    persistence: await pending.persistence,
-    ...(await pending.params),
+    // A client would take a ready node without prices for one of an early protocol version, and set no maximum fee.
+    persistence: { fault: fault ?? ('code' in terms ? { code: terms.code, detail: '' } : null) },
+    ...(answered(terms) ?? { params: null }),
     skipUpgrades: context.skipUpgrades,
     delivery: await delivery,
     standbys: context.database.standbys,

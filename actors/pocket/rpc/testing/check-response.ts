@@ -7,7 +7,7 @@ import type { Route } from '#api/routes/route.ts';
 const DIRECTORY = new URL('../../../../api/routes/', import.meta.url);
 
 const files = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' }).filter((name) =>
-  /^[\w/-]+\.js$/.test(name),
+  /^[\w/-]+\.ts$/.test(name),
 );
 const modules: object[] = await Promise.all(files.map((name) => import(new URL(name, DIRECTORY).href)));
 

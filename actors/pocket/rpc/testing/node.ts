@@ -8,6 +8,7 @@ import { databaseConfigSchema } from '#actors/pocket/persistence/config.ts';
 import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
 import type { UtilityProtocol } from '#actors/pocket/utility/protocol.ts';
 import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { hashParams } from '#chain/governance/params-hash.ts';
 import type { Behaviour, Context, Peer } from '#runtime/actor/actor.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { keptText } from '#runtime/io/files/testing/kept-text.ts';
@@ -27,8 +28,8 @@ export interface Peers {
   utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load' | 'delivery'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
-  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'> &
-    Partial<Pick<Asks<PersistenceProtocol>, 'tip' | 'params' | 'topBalances'>>;
+  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'params' | 'sessions'> &
+    Partial<Pick<Asks<PersistenceProtocol>, 'tip' | 'topBalances'>>;
   main: Pick<Asks<MainProtocol>, 'status' | 'actors'>;
 }
 
@@ -50,7 +51,11 @@ export const HEALTH = {
   sync_state: 'pacemaker',
   network_id: 'test',
   address_prefix: 'test',
+  protocol_version: 1,
+  params_hash: hashParams(new Map()),
   tx_window_blocks: 100,
+  block_interval_ms: 500,
+  empty_block_interval_ms: 1_000,
 };
 
 export interface TestNode {
@@ -113,6 +118,7 @@ export function healthyPeers(): Peers {
     p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }], otherNetworks: [] }) },
     persistence: {
       health: async () => ({ fault: null }),
+      params: async () => ({ params: [] }),
       sessions: async () => ({ height: 7n, sessions: [] }),
       prove: async () => {
         throw new CodedError('BLOCK_NOT_FOUND', 'a healthy node without a chain');

@@ -134,9 +134,9 @@ export class SessionCache {
 
   async #fetch({ servicer, application, service, sessionHeight }: SessionKey): Promise<ServedSession> {
     const { api, miner, volumeAccuracy } = this.#options;
-    // Height 0 would select the next session. Any height inside the wanted session works.
-    const height = sessionHeight === 0n ? 1n : sessionHeight;
-    const session = await fetchSession(api, toHex(application), service, height, OPEN_SESSION).catch(throwAsRefusal);
+    const session = await fetchSession(api, toHex(application), service, sessionHeight, OPEN_SESSION).catch(
+      throwAsRefusal,
+    );
     if (session.session_height !== sessionHeight) throw createServicerError('RELAY_SESSION_UNKNOWN');
     // Copies, because a view would keep the whole batch in memory.
     const logId = {

@@ -29,7 +29,6 @@ export interface ConnectionOptions {
   readonly socket: Duplex;
   /** The largest answer that the gateway accepts. */
   readonly maxAnswerBytes: number;
-  readonly acceptsCloseReasons: boolean;
   /** Called at the first valid batch. */
   onAuthenticated(): void;
 }
@@ -48,10 +47,7 @@ export class GatewayConnection {
   #isAuthenticated = false;
   #idleTicks = 0;
 
-  constructor(
-    options: TransportOptions,
-    { webSocket, socket, maxAnswerBytes, acceptsCloseReasons, onAuthenticated }: ConnectionOptions,
-  ) {
+  constructor(options: TransportOptions, { webSocket, socket, maxAnswerBytes, onAuthenticated }: ConnectionOptions) {
     this.#options = options;
     this.#onAuthenticated = onAuthenticated;
     this.closed = new Promise((resolve) => {
@@ -62,7 +58,7 @@ export class GatewayConnection {
       onTick: () => this.#onTick(),
       onClose: (end) => this.#onClose(end),
     });
-    this.#tasks = new RelayTasks({ ...options, acceptsCloseReasons }, this.#channel, {
+    this.#tasks = new RelayTasks(options, this.#channel, {
       maxAnswerBytes,
       onIdle: () => this.#closeIfDone(),
     });

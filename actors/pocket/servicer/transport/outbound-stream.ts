@@ -29,10 +29,7 @@ const WAIT_TICKS = { RELAY_STREAM_UNPAID: 10_000 / TICK_MS, RELAY_STREAM_STALLED
 /** An idle stream is free but holds a backend connection, so it ends this long after its last paid relay. */
 const LIFETIME_TICKS = 3_600_000 / TICK_MS;
 
-export interface StreamOptions extends Pick<TransportOptions, 'budget' | 'chain'> {
-  /** False for a gateway that would take a close reason for a part of the signature. */
-  readonly acceptsCloseReasons: boolean;
-}
+type StreamOptions = Pick<TransportOptions, 'budget' | 'chain'>;
 
 /** The backend's side of a stream. */
 export interface StreamInput {
@@ -171,7 +168,7 @@ export class OutboundStream implements FrameSource {
       return undefined;
     }
     const value = encodeStreamEnd(this.#end);
-    const closeReason = Buffer.from(this.#options.acceptsCloseReasons ? (this.#end.closeReason ?? '') : '');
+    const closeReason = Buffer.from(this.#end.closeReason ?? '');
     const signature = this.#sign(this.#intervals.end(value, closeReason));
     this.cancel();
     return encodeFrame(FRAME.END, this.#id, value, Buffer.concat([signature, closeReason]));

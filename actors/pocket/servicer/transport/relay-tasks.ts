@@ -10,7 +10,7 @@ import { type Result, toResult } from './backend-result.ts';
 import { pipeBody, RelayedSocket } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
 import type { TransportOptions } from './options.ts';
-import { OutboundStream, type StreamOptions } from './outbound-stream.ts';
+import { OutboundStream } from './outbound-stream.ts';
 
 const NOTHING = new Uint8Array();
 
@@ -30,7 +30,7 @@ class Task implements CallOptions {
 
 /** Runs the relays of one connection independently of each other. */
 export class RelayTasks {
-  readonly #options: TransportOptions & StreamOptions;
+  readonly #options: TransportOptions;
   readonly #channel: FrameChannel;
   readonly #answers: AnswerQueue;
   readonly #maxAnswerBytes: number;
@@ -39,7 +39,7 @@ export class RelayTasks {
   #isDraining = false;
 
   constructor(
-    options: TransportOptions & StreamOptions,
+    options: TransportOptions,
     channel: FrameChannel,
     { maxAnswerBytes, onIdle }: { maxAnswerBytes: number; onIdle(): void },
   ) {

@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
-import { CLOSE_REASONS_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '#actors/pocket/relay/wire/frames.ts';
+import { MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '#actors/pocket/relay/wire/frames.ts';
 import { CHANNEL_OPTIONS } from '#runtime/io/http/frame-channel.ts';
 import { isWebSocketHandshake, onUpgrade } from '#runtime/io/http/upgrades.ts';
 import { readAnswerLimit } from './answer-limit.ts';
@@ -10,6 +10,11 @@ import type { TransportOptions } from './options.ts';
 
 /** Connections that have not sent a valid batch yet. Beyond this, upgrades are refused, and gateways use POST. */
 const MAX_UNAUTHENTICATED = 256;
+
+/** True for the only upgrade that a servicer accepts. */
+export function isGatewayHandshake(request: IncomingMessage): boolean {
+  return request.url === RELAYS_PATH && isWebSocketHandshake(request);
+}
 
 /** Accepts the WebSockets of gateways on /v1/relays. */
 export class SocketServer {
@@ -25,13 +30,10 @@ export class SocketServer {
   });
   #isDraining = false;
 
+  /** @param server must upgrade only the requests that `isGatewayHandshake` selects */
   constructor(server: Server, options: TransportOptions) {
     this.#options = options;
-    onUpgrade(
-      server,
-      (request) => request.url === RELAYS_PATH && isWebSocketHandshake(request),
-      (request, socket, head) => this.#upgrade(request, socket, head),
-    );
+    onUpgrade(server, (request, socket, head) => this.#upgrade(request, socket, head));
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -45,7 +47,6 @@ export class SocketServer {
         webSocket,
         socket,
         maxAnswerBytes: readAnswerLimit(request),
-        acceptsCloseReasons: request.headers[CLOSE_REASONS_HEADER] === '1',
         onAuthenticated: () => this.#unauthenticated.delete(connection),
       });
       this.#connections.add(connection);

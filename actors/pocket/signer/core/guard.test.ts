@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import {
   acceptAtHeight,
   acceptUnsignedFrom,
@@ -95,7 +95,7 @@ test('a validator that participates from the first block skips no height', () =>
   checkGuard(guard, at(1n), 2n);
 });
 
-test('the stricter of two guards refuses what either refuses', () => {
+test('the stricter of two guards refuses what either refuses', async () => {
   const guards = fc.record({
     floor: fc.bigInt({ min: 0n, max: 5n }),
     fresh: fc.boolean(),
@@ -112,7 +112,7 @@ test('the stricter of two guards refuses what either refuses', () => {
       return true;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(guards, guards, fc.bigInt({ min: 1n, max: 6n }), (a, b, height) => {
       assert.equal(refusal(mergeGuards(a, b), height), refusal(a, height) || refusal(b, height));
       assert.deepEqual(mergeGuards(a, b), mergeGuards(b, a));

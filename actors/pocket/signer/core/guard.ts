@@ -36,6 +36,10 @@ export const COMPLETE: Guard = { floor: 0n, fresh: false, stale: null, hold: nul
 /** The guard of a new record, which is complete only if the key is new too. */
 export const FRESH: Guard = { floor: 0n, fresh: true, stale: null, hold: null };
 
+/** How an operator ends the hold of an unrecorded key. */
+export const HOLD_ADVICE =
+  "With the node stopped, run `potoroo signer import` with an export of the old home's record. If that is lost, make sure that the old node can never run again, and run `potoroo signer accept --sole-signer --height HEIGHT` with the network's current height. Only if no node has ever run with this key on this network, as before its launch, pass `--unsigned-from 1` instead of `--height`.";
+
 /** A message that is claimed to be signed by this key. */
 export interface ObservedMessage extends ObservedSignature {
   readonly type: number;
@@ -58,7 +62,7 @@ export function checkGuard({ stale, floor, hold }: Guard, state: SafetyState, he
   if (hold !== null) {
     throw new CodedError(
       'SIGNER_RECORD_INCOMPLETE',
-      "This home got its key without the safety record, and the key may have signed elsewhere. Stop this node, and run `potoroo signer import` with an export of the old home's record. If that is lost, make sure that the old node can never run again, and run `potoroo signer accept --sole-signer --height HEIGHT` with the network's current height.",
+      `This home got its key without the safety record, and the key may have signed elsewhere. ${HOLD_ADVICE}`,
     );
   }
   if (stale !== null) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { type NodeReport, REPORT_MS } from '../protocol.ts';
 import { Lease } from './lease.ts';
 
@@ -41,7 +41,7 @@ function run(lease: Lease, fromMs: number, untilMs: number, holder: NodeReport, 
   return timesMs;
 }
 
-test('whatever the nodes report, one holds the lease, and it goes with a new term to a node that can sign', () => {
+test('whatever the nodes report, one holds the lease, and it goes with a new term to a node that can sign', async () => {
   const event = fc.tuple(fc.constantFrom(...NODES), fc.option(reports), fc.nat(1_500));
   const property = fc.property(fc.array(event, { maxLength: 60, size: 'max' }), (events) => {
     const lease = leaseHeldByA();
@@ -57,16 +57,16 @@ test('whatever the nodes report, one holds the lease, and it goes with a new ter
       for (const one of NODES) assert.equal(lease.roleOf(one, 10n, nowMs).term, expected(one));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('a holder that signs at the height of the standby keeps the lease, however old its reports are', () => {
+test('a holder that signs at the height of the standby keeps the lease, however old its reports are', async () => {
   const property = fc.property(reports, fc.bigInt(1n, 10n), (report, height) => {
     const standby = { ...report, isStalled: false };
     fc.pre(standby.height <= 10n);
     assert.deepEqual(run(leaseHeldByA(), 0, 10_000, { ...HEALTHY, height }, standby), []);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('in a long halt the lease moves ever more rarely, and a holder that lags afterwards still loses it at once', () => {

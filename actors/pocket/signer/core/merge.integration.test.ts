@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   consensusSignBytes,
   decodeQc,
@@ -12,6 +11,7 @@ import {
   STEP_PRECOMMIT,
 } from '#chain/consensus/consensus.ts';
 import { hasCode } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import type { SignRequest } from '../protocol.ts';
 import { COMPLETE } from './guard.ts';
@@ -73,9 +73,9 @@ const anyStep = fc
   .filter(({ step, type }) => type === MESSAGE_PROPOSE || step !== STEP_NEWROUND);
 const anyHistory = fc.array(anyStep, { maxLength: 12 }).map(stateAfter);
 
-test('a merge of two records signs nothing new that either refuses, and lowers nothing', () => {
+test('a merge of two records signs nothing new that either refuses, and lowers nothing', async () => {
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory, anyHistory, anyStep, (a, b, step) => {
       let merged: SafetyState;
       try {
@@ -102,8 +102,8 @@ test('a merge of two records signs nothing new that either refuses, and lowers n
   assert.ok(compared > 500, 'hardly any two records could be merged: this tests nothing');
 });
 
-test('an export round-trips; anything else is rejected with an error code', () => {
-  fc.assert(
+test('an export round-trips; anything else is rejected with an error code', async () => {
+  await fc.assert(
     fc.property(anyHistory, fc.bigInt({ min: 0n, max: 2n ** 60n }), fc.boolean(), (state, floor, is) => {
       const guard = { floor, fresh: is, stale: is ? { height: floor + 1n, round: 3 } : null, hold: null };
       assert.deepEqual(parseExport(formatExport({ owner, state, guard }), 'file'), { owner, state, guard });

@@ -12,8 +12,8 @@ import { NODE_STATES, type SignerProtocol } from '../protocol.ts';
  * can only lose its connection.
  */
 export const REMOTE_PROTOCOL = '/potoroo/signer/5';
-/** In order of preference. Release 1.0.0 speaks version 4, which lacks `report`. */
-export const REMOTE_PROTOCOLS = [REMOTE_PROTOCOL, '/potoroo/signer/4'];
+/** Every node before 2.0.0 offers one of these. A signer accepts them only to log which node is too old. */
+export const RETIRED_PROTOCOLS = [1, 2, 3, 4].map((version) => `/potoroo/signer/${version}`);
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
 /** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   consensusSignBytes,
   decodeQc,
@@ -14,6 +13,7 @@ import {
   STEP_PREPARE,
 } from '#chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import type { SignRequest } from '../protocol.ts';
 import { checkedDecide } from '../testing/checked-decide.ts';
@@ -196,8 +196,8 @@ const anyRequest = fc.record({
   crash: fc.boolean(),
 });
 
-test('no sequence of requests and crashes causes a double sign or violates the lock', () => {
-  fc.assert(
+test('no sequence of requests and crashes causes a double sign or violates the lock', async () => {
+  await fc.assert(
     fc.property(fc.array(anyRequest, { maxLength: 60 }), (commands) => {
       const m = new Machine();
       const positions = new Map<string, string>();
@@ -235,7 +235,7 @@ test('no sequence of requests and crashes causes a double sign or violates the l
   );
 });
 
-test('three honest signers and a Byzantine one never decide two blocks at one height, for any requests', () => {
+test('three honest signers and a Byzantine one never decide two blocks at one height, for any requests', async () => {
   // The Byzantine validator leads every round. It offers each honest signer a block and a prepareQC of its choice,
   // reveals the resulting QCs selectively, and votes for everything itself.
   const offer = fc.record({ block: fc.nat(1), pick: fc.nat(8), crash: fc.boolean() });
@@ -248,7 +248,7 @@ test('three honest signers and a Byzantine one never decide two blocks at one he
     { minLength: 3, maxLength: 6 },
   );
   let decided = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, (plan) => {
       const machines = [new Machine(), new Machine(), new Machine()];
       const prepareQcs: { round: number; block: number }[] = [];

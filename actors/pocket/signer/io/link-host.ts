@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';

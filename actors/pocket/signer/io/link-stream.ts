@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '#runtime/clock.ts';
 import { toErrorRecord } from '#runtime/errors.ts';

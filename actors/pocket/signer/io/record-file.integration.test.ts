@@ -289,7 +289,7 @@ test('a new record is marked as possibly incomplete; the guard survives a restar
 
 test('a running process locks others out; a dead one does not', async () => {
   const path = join(directory, 'locked');
-  const module = join(import.meta.dirname, 'record-file.js');
+  const module = join(import.meta.dirname, 'record-file.ts');
   const program = `
     const { RecordFile } = await import(${JSON.stringify(module)});
     RecordFile.open(${JSON.stringify(path)}, { address: new Uint8Array(20).fill(7), networkId: 'test' });

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
@@ -16,7 +15,6 @@ import {
   type Identity,
   parseReply,
   REMOTE_PROTOCOL,
-  REMOTE_PROTOCOLS,
   type RemoteMethod,
   type RemoteMethods,
   type RemoteRequest,
@@ -38,12 +36,6 @@ const REPLACED_WAIT_MS = 15_000;
 const UNREACHED = 'SIGNER_UNREACHABLE';
 /** The most pending requests. Signing, witnessing, certifying and checkpoints each send one at a time. */
 const MAX_OPEN = 64;
-/** The role of every node whose signer takes no reports. */
-const SOLE_NODE: Role = {
-  term: 1,
-  state: 'active',
-  nodes: { active: 1, ready: 0, behind: 0, no_quorum: 0, absent: 0 },
-};
 
 export interface RemoteClientOptions {
   /** Multiaddr that ends with the signer's peer id. */
@@ -81,7 +73,6 @@ export class RemoteClient {
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
   #replaced = false;
-  #takesReports = true;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
 
@@ -124,8 +115,8 @@ export class RemoteClient {
   /** @throws as `ask` */
   async report(report: NodeReport): Promise<ReportReply & { role: Role }> {
     const { metrics } = this.#options;
-    const reply = this.#takesReports || !this.#stream ? await this.ask('report', report) : null;
-    const role = reply?.role ?? SOLE_NODE;
+    const reply = await this.ask('report', report);
+    const role = reply.role!;
     metrics.active.set(Number(role.term > 0));
     for (const state of NODE_STATES) metrics.nodes.set({ state }, role.nodes[state]);
     return { ...reply, role };
@@ -212,8 +203,7 @@ export class RemoteClient {
     const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
-      const stream = await connection.newStream(REMOTE_PROTOCOLS, { signal });
-      this.#takesReports = stream.protocol === REMOTE_PROTOCOL;
+      const stream = await connection.newStream(REMOTE_PROTOCOL, { signal });
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, ConnectionGater, Libp2p, PeerId, PrivateKey, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '#runtime/clock.ts';
@@ -12,7 +11,8 @@ import {
   encodeResponse,
   FRAME_ANSWER,
   FRAME_REQUEST,
-  REMOTE_PROTOCOLS,
+  REMOTE_PROTOCOL,
+  RETIRED_PROTOCOLS,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
 import { SIGNER_ERRORS } from '../errors.ts';
@@ -72,6 +72,8 @@ export class RemoteServer {
   readonly #lease: Lease;
   /** By peer id. */
   readonly #sessions = new Map<string, Session>();
+  /** The peer ids of the allowed nodes that were logged as too old. */
+  readonly #outdated = new Set<string>();
 
   private constructor(options: RemoteServerOptions) {
     this.#options = options;
@@ -90,9 +92,10 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle(REMOTE_PROTOCOLS, (stream, connection) => server.#onStream(stream, connection), {
+    await host.handle(REMOTE_PROTOCOL, (stream, connection) => server.#onStream(stream, connection), {
       maxInboundStreams: MAX_STREAMS,
     });
+    await host.handle(RETIRED_PROTOCOLS, (_, connection) => server.#refuseOutdated(connection));
     try {
       await host.start();
     } catch (error) {
@@ -110,6 +113,14 @@ export class RemoteServer {
   async stop(): Promise<void> {
     for (const { stream } of this.#sessions.values()) stream.close('the signer is stopping');
     await this.#host?.stop();
+  }
+
+  #refuseOutdated(connection: Connection): void {
+    const node = connection.remotePeer.toString();
+    connection.abort(new Error('outdated protocol'));
+    if (this.#outdated.has(node)) return;
+    this.#outdated.add(node);
+    this.#options.log.warn({ node }, 'refused a node of a release before 2.0.0: upgrade Potoroo on that node');
   }
 
   #onStream(stream: Stream, connection: Connection): void {
@@ -197,7 +208,7 @@ export class RemoteServer {
 
   /** @throws SIGNER_STANDBY */
   #checkLease({ peerId, hasReported }: Session, { height }: SignRequest): void {
-    // A node that has just reconnected has not reported yet, and one of release 1.0.0 never does.
+    // A node that has just reconnected has not reported yet.
     if (!hasReported) this.#onReport(peerId, { ...IN_ROUNDS, height });
     if (!this.#lease.isHeldBy(peerId)) throw new CodedError('SIGNER_STANDBY', SIGNER_ERRORS.SIGNER_STANDBY);
   }

@@ -1,5 +1,3 @@
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -7,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
+import { multiaddr } from '@multiformats/multiaddr';
 import { type Logger, pino } from 'pino';
 import { Registry } from 'prom-client';
 import { proveBeacon } from '#chain/blocks/beacon.ts';
@@ -22,6 +21,7 @@ import { systemClock } from '#runtime/clock.ts';
 import { hasCode } from '#runtime/errors.ts';
 import { systemRandom } from '#runtime/random.ts';
 import { listenOnFreePort } from '#runtime/testing/free-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { until } from '#test/support/command.ts';
 import { verify } from '#wasm/ed25519/ed25519.ts';
 import { remoteSignerMetrics, signerMetrics, signerServerMetrics } from '../metrics.ts';
@@ -52,7 +52,7 @@ const nodeId = nodeKey!.publicKey.toString();
 const otherId = otherKey!.publicKey.toString();
 
 /** A signer as `potoroo signer serve` runs it. `record` names its record, and `port` is its previous port. */
-async function served(record: string, options: { port?: number; networkId?: string } = {}) {
+async function served(record: string, options: { port?: number; networkId?: string; log?: Logger } = {}) {
   const networkId = options.networkId ?? TEST_NETWORK;
   const files = { key_file: keyFile, record_file: join(home, record), password_file: '' };
   const start = { signer: { ...files, remote: '', remote_key_file: '' }, networkId, validators };
@@ -64,7 +64,7 @@ async function served(record: string, options: { port?: number; networkId?: stri
     networkId,
     answers: signer.answers(() => undefined),
     clock: systemClock,
-    log,
+    log: options.log ?? log,
     metrics: signerServerMetrics(new Registry()),
   });
   let stopped = false;
@@ -126,7 +126,7 @@ async function tapped(port: number): Promise<{ port: number; seen: Buffer[] }> {
     ] as const) {
       sockets.add(from);
       from.on('error', () => to.destroy());
-      from.on('data', (chunk) => seen.push(chunk));
+      from.on('data', (chunk: Buffer) => seen.push(chunk));
       from.pipe(to);
     }
   });
@@ -175,7 +175,7 @@ describe('a remote signer', () => {
   it('that is too old is refused and logged once, until a current one replaces it', async () => {
     const old = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
     ends.push(() => old.stop());
-    await old.handle('/potoroo/signer/3', () => undefined);
+    await old.handle('/potoroo/signer/4', () => undefined);
     await old.start();
     const address = String(old.getMultiaddrs()[0]);
     const { log, warnings } = recordWarnings();
@@ -191,6 +191,26 @@ describe('a remote signer', () => {
     await old.stop();
     await served('upgraded', { port: portOf(address) });
     await persist(() => client.ask('record', {}));
+  });
+
+  it('disconnects a node that is too old each time, and logs it once', async () => {
+    const { log, warnings } = recordWarnings();
+    const { address } = await served('old-node', { log });
+    const old = await createLinkHost({ key: nodeKey!, listen: [], gate: {} });
+    ends.push(() => old.stop());
+    await old.start();
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const connection = await old.dial(multiaddr(address), { force: true });
+      // The disconnect may overtake the signer's acceptance of the protocol.
+      await connection.newStream('/potoroo/signer/4').catch(() => undefined);
+      await until('the disconnect', () => connection.status !== 'open');
+    }
+    assert.deepEqual(
+      warnings.map(({ node }) => node),
+      [nodeId],
+    );
+    assert.match(String(warnings[0]!.msg), /upgrade Potoroo/);
+    await (await node(address)).ask('record', {});
   });
 
   it('can disconnect and return: requests in between fail as transient, and earlier signatures remain recorded', async () => {

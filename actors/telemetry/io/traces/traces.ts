@@ -66,9 +66,7 @@ export class Traces {
   }
 
   #keep(span: Span): void {
-    const trace = this.#kept.get(span.trace);
-    if (trace === undefined) this.#kept.set(span.trace, [span]);
-    else trace.push(span);
+    this.#kept.getOrInsert(span.trace, []).push(span);
     this.#count++;
     for (const [oldest, { length }] of this.#kept) {
       if (this.#count <= MAX_KEPT) return;

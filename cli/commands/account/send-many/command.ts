@@ -6,7 +6,6 @@ import { nodeAddressPrefix } from '#cli/client/address.ts';
 import { listNamedKeys } from '#cli/client/find-key.ts';
 import { groupMemoError, readGroup } from '#cli/client/propose.ts';
 import { defaultHome } from '#cli/client/resolve-node.ts';
-import { refuseHazards } from '#cli/client/review/refuse-hazards.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '#cli/client/submit.ts';
 import { Command } from '#cli/command.ts';
 import type { DecimalMark } from '#cli/lists/amount.ts';
@@ -19,8 +18,8 @@ import { quoteAll, reviewCost } from './cost.ts';
 import { Journal } from './journal.ts';
 import { printRun, writeUnsigned } from './output.ts';
 import { defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
-import { alreadyPaid, findIgnoredMemos, formatRunTime, readMessageHazards, reviewRepeats } from './review.ts';
-import { addAttempts, incomplete, type Planned, pay, type Run, refuseUnrecorded, resume } from './run.ts';
+import { alreadyPaid, formatRunTime, reviewRepeats, reviewRows } from './review.ts';
+import { addAttempts, incomplete, pay, type Reviewed, type Run, refuseUnrecorded, resume } from './run.ts';
 
 /** The most rows with the longest memos, as UTF-16, with room for other columns. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
@@ -95,9 +94,9 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
     const journal = await Journal.open(flags.journal ?? join(defaultHome(), 'payments'), networkId, payer);
     try {
       const recorded = journal.read(name);
-      const attempts = [...(recorded?.attempts ?? [])];
+      const [attempts, accepted] = [[...(recorded?.attempts ?? [])], new Set(recorded?.accepted)];
       await advance(
-        { ...sending, name, networkId, payer, payments, journal, recorded, attempts, costs: [] },
+        { ...sending, name, networkId, payer, payments, journal, recorded, attempts, accepted, costs: [] },
         listed,
         flags,
       );
@@ -121,7 +120,7 @@ async function advance(run: Run, listed: readonly ListedPayment[], flags: Flags)
   await resume(run);
   const { unpaid } = progressOf(run.payments, run.attempts);
   const transactions = await planTransactions(run, unpaid);
-  let planned: readonly Planned[] = [];
+  let planned: readonly Reviewed[] = [];
   if (unpaid.length > 0) {
     const lines = new Set(unpaid.map(({ line }) => line));
     planned = await review(
@@ -151,23 +150,17 @@ async function review(
   transactions: readonly Payment[][],
   rows: readonly ListedPayment[],
   flags: Flags,
-): Promise<Planned[]> {
-  const prefix = await run.client.addressPrefix();
+): Promise<Reviewed[]> {
   // A list that was paid before may lack funds for that reason, and the advice to fund it would do harm.
-  await refuseHazards(reviewRepeats(run, flags.run !== undefined), flags, prefix);
+  await reviewRepeats(run, flags.run !== undefined, flags);
   await refuseUnrecorded(run);
   const quotes = await quoteAll(run, transactions, flags);
   const balanceAfter = await reviewCost(run, quotes);
-  const hazards = [
-    ...findIgnoredMemos(rows),
-    ...(await readMessageHazards(run, quotes, { rows, balanceAfter }, flags)),
-    ...quotes.flatMap((quote) => quote.hazards),
-  ];
-  await refuseHazards(hazards, flags, prefix);
-  return quotes;
+  const sign = await reviewRows(run, quotes, { rows, balanceAfter }, flags);
+  return quotes.map((quote) => ({ ...quote, sign }));
 }
 
-async function send(run: Run, transactions: readonly Planned[], flags: Flags): Promise<void> {
+async function send(run: Run, transactions: readonly Reviewed[], flags: Flags): Promise<void> {
   if (flags.outputDir !== undefined) {
     await addAttempts(run, transactions, prepareOptionsOf(flags));
     return writeUnsigned(run, flags.outputDir);

@@ -5,11 +5,8 @@ import { PROTOCOL_VERSION } from '#chain/governance/protocol-state.ts';
 import { sumAmounts } from '#chain/state/account.ts';
 import { stateSpaceOf } from '#chain/state/state-size.ts';
 import type { Message } from '#chain/transactions/messages.ts';
-import { tryDryRun } from '#cli/client/forecast.ts';
 import { requireSuccess } from '#cli/client/receipt.ts';
-import { isAllowed } from '#cli/client/review/options.ts';
-import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
-import { settledDryRun } from '#cli/client/sending/pending.ts';
+import { expectsFailure } from '#cli/client/review/options.ts';
 import { prepareOptionsOf, type SubmitFlags } from '#cli/client/submit.ts';
 import { readAddressFormat } from '#cli/client/text/display.ts';
 import type { Payment } from '#cli/lists/payments.ts';
@@ -18,7 +15,9 @@ import { note, progressNotes } from '#cli/terminal/terminal.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { toDryRun } from '#sdk/client/queries/results.ts';
 import { findFailures } from '#sdk/client/review/failures.ts';
+import type { Hazard } from '#sdk/client/review/types.ts';
 import { requestDryRun } from '#sdk/client/transactions/dry-run.ts';
+import { settledDryRun, tryDryRun } from '#sdk/client/transactions/forecast.ts';
 import { estimateGrowth } from '#sdk/client/transactions/growth-estimate.ts';
 import { feeOf, randomNonce } from '#sdk/client/transactions/prepare.ts';
 import { messageOf, type Planned, prepareUnsigned, ROUND_TRANSACTIONS, type Run } from './run.ts';
@@ -27,13 +26,13 @@ import { messageOf, type Planned, prepareUnsigned, ROUND_TRANSACTIONS, type Run 
 const MAX_CHECKED = 160;
 
 /** A transaction with its forecast, in uPOKT. */
-interface Quote extends Planned {
+export interface Quote extends Planned {
   readonly fee: bigint;
   /** The most that its new state can cost, and the least. */
   readonly growth: bigint;
   readonly leastGrowth: bigint;
   /** What its dry run has shown. */
-  readonly hazards: readonly PlacedHazard[];
+  readonly hazards: readonly Hazard[];
 }
 
 /**
@@ -74,23 +73,22 @@ async function measureGrowth(
   transactions: readonly Payment[][],
   bytePrice: bigint,
   flags: SubmitFlags,
-): Promise<{ sizes: number[]; measured: number; failures: Map<number, PlacedHazard[]> }> {
+): Promise<{ sizes: number[]; measured: number; failures: Map<number, Hazard[]> }> {
   const progress = progressNotes();
   const sizes = transactions.map((payments) => estimateGrowth(messageOf(run, payments)));
   // The size of a proposal also depends on those before it.
   const isMeasurable = bytePrice > 0n && run.group === null;
   const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 1);
-  const failures = new Map<number, PlacedHazard[]>();
+  const failures = new Map<number, Hazard[]>();
   let measured = 0;
   for (const [index, payments] of tried.entries()) {
     progress(`${index} of ${tried.length} transactions are checked`);
     const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
     // Pending transactions are awaited only once.
-    const tryRun = failures.size > 0 || isAllowed('TX_REFUSED', flags) ? tryDryRun : settledDryRun;
+    const tryRun = failures.size > 0 || expectsFailure(flags) ? tryDryRun : settledDryRun;
     const result = await (flags.dryRun ? requestDryRun : tryRun)(run.client, unsigned);
     if (result === null) break;
-    if (result.result_code !== 0)
-      failures.set(index, reviewFailure(unsigned.message, result, payments[0]!.line, flags));
+    if (result.result_code !== 0) failures.set(index, reviewFailure(unsigned.message, result, payments, flags));
     if (isMeasurable) measured++;
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
@@ -100,13 +98,18 @@ async function measureGrowth(
   return { sizes, measured, failures };
 }
 
-/** @param line of the transaction's first row @throws TX_REFUSED, as `quoteAll` */
-function reviewFailure(message: Message, result: DryRunResult, line: number, flags: SubmitFlags): PlacedHazard[] {
-  const place = `the transaction that begins with line ${line}`;
+/** @throws TX_REFUSED, as `quoteAll` */
+function reviewFailure(
+  message: Message,
+  result: DryRunResult,
+  payments: readonly Payment[],
+  flags: SubmitFlags,
+): Hazard[] {
+  const place = `the transaction that begins with line ${payments[0]!.line}`;
   // Once it is signed, a rejected transaction holds its rows until it expires.
   const exceedsMaxFee = flags.maxFee !== undefined && result.error.startsWith('MAX_FEE_EXCEEDED:');
   if (!result.accepted && (flags.dryRun || exceedsMaxFee)) requireSuccess(result, place);
-  return findFailures([message], { forecast: toDryRun(result) }).map((hazard) => ({ ...hazard, place }));
+  return findFailures([message], { forecast: toDryRun(result) });
 }
 
 /**

@@ -7,7 +7,7 @@ import { inUseError } from '#runtime/io/files/file-lock.ts';
 import { takeLease } from '#runtime/io/files/lease.ts';
 import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { listDirectory } from '#runtime/util/list-directory.ts';
-import type { Attempt, RecordedRun } from './plan.ts';
+import type { RecordedRun } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';
 /** A new list is compared with this many runs, which takes seconds if all have the largest size. */
@@ -17,6 +17,7 @@ const whole = z.string().regex(/^\d+$/).transform(BigInt);
 const runSchema = z.object({
   format: z.literal(FORMAT),
   rowCount: z.int().optional(),
+  accepted: z.array(z.string()).optional(),
   attempts: z.array(
     z.object({
       state: z.enum(['pending', 'committed', 'failed']),
@@ -71,8 +72,8 @@ export class Journal {
   }
 
   /** Resolves once it would survive a power failure. */
-  async write(run: string, rowCount: number | undefined, attempts: readonly Attempt[]): Promise<void> {
-    const text = JSON.stringify({ format: FORMAT, rowCount, attempts }, (_, value) =>
+  async write(run: string, { rowCount, accepted, attempts }: Omit<RecordedRun, 'name' | 'time'>): Promise<void> {
+    const text = JSON.stringify({ format: FORMAT, rowCount, accepted, attempts }, (_, value) =>
       typeof value === 'bigint' ? String(value) : value,
     );
     writeFileAtomically(this.pathOf(run), text, 0o600);

@@ -29,6 +29,8 @@ export interface RecordedRun {
   /** The length of its list. Older journals lack it. */
   readonly rowCount?: number | undefined;
   readonly attempts: readonly Attempt[];
+  /** As in `Run`. Older journals lack it. */
+  readonly accepted?: readonly string[] | undefined;
 }
 
 interface Progress {

@@ -5,6 +5,7 @@ import { MAX_PROPOSALS_PER_MEMBER } from '#chain/state/groups/group.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { RESULT_MEMPOOL_FULL, RESULT_SENDER_LIMIT } from '#chain/transactions/submission-codes.ts';
 import { signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import type { SignTransaction } from '#cli/client/review/sign.ts';
 import type { Sending } from '#cli/client/submit.ts';
 import { noteWithDates } from '#cli/client/text/dates.ts';
 import type { Payment } from '#cli/lists/payments.ts';
@@ -16,7 +17,7 @@ import { commitTransaction } from '#sdk/client/transactions/broadcast.ts';
 import * as messages from '#sdk/client/transactions/messages.ts';
 import { type PrepareOptions, prepareTransaction } from '#sdk/client/transactions/prepare.ts';
 import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
-import { decodeTransaction, signTransaction } from '#sdk/client/transactions/sign.ts';
+import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
 import type { Journal } from './journal.ts';
 import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
 import { type Attempt, noncePrefix, progressOf, type RecordedRun } from './plan.ts';
@@ -27,11 +28,15 @@ export const ROUND_TRANSACTIONS = 32;
 const ROOM_RETRIES = 60;
 const ROOM_RETRY_MS = 1_000;
 
-/** A transaction that the user has confirmed. */
 export interface Planned {
   readonly payments: readonly Payment[];
   /** Null for no limit. */
   readonly maxFee: bigint | null;
+}
+
+/** A transaction that has passed the review. */
+export interface Reviewed extends Planned {
+  readonly sign: SignTransaction;
 }
 
 /**
@@ -47,6 +52,8 @@ export interface Run extends Sending {
   readonly payments: readonly Payment[];
   readonly journal: Journal;
   readonly attempts: Attempt[];
+  /** The allowances for the hazards of rows that the user has accepted in this run. */
+  readonly accepted: Set<string>;
   /** What earlier commands have left. Null for a new run. */
   readonly recorded: RecordedRun | null;
   /** The uPOKT that each transaction of this command has cost in its block. Undefined if the node does not tell. */
@@ -80,10 +87,10 @@ export async function resume(run: Run): Promise<void> {
       client,
       `waiting for earlier transactions, at most until height ${signed.at(-1)!.lastHeight} …`,
     );
-  const isWanted = run.signer !== null && progressOf(payments, attempts).unlisted.length === 0;
+  const isWanted = run.key !== null && progressOf(payments, attempts).unlisted.length === 0;
   await Promise.all(signed.map((attempt) => settleSigned(client, networkId, attempt, isWanted)));
   // The file has not been accepted as the run's list yet.
-  if (pending.length > 0) await run.journal.write(run.name, run.recorded?.rowCount, attempts);
+  if (pending.length > 0) await run.journal.write(run.name, { ...run.recorded, attempts });
   const [unlisted] = progressOf(payments, attempts).unlisted;
   if (unlisted === undefined) return;
   throw new CodedError(
@@ -93,7 +100,7 @@ export async function resume(run: Run): Promise<void> {
 }
 
 /** Signs and submits the transactions. It stops after a round in which one fails. @throws PAYMENTS_INCOMPLETE */
-export async function pay(run: Run, transactions: readonly Planned[], options: PrepareOptions): Promise<void> {
+export async function pay(run: Run, transactions: readonly Reviewed[], options: PrepareOptions): Promise<void> {
   // A run is also finished once its unpaid rows have been taken off the list.
   if (transactions.length === 0 && (run.recorded?.rowCount ?? 0) > run.payments.length) await save(run);
   const size = run.group === null ? ROUND_TRANSACTIONS : 1;
@@ -112,15 +119,15 @@ export async function pay(run: Run, transactions: readonly Planned[], options: P
 /** Builds transactions, signs them if there is a key, and records them. */
 export async function addAttempts(
   run: Run,
-  transactions: readonly Planned[],
+  transactions: readonly Reviewed[],
   options: PrepareOptions,
 ): Promise<Attempt[]> {
-  const { client, signer } = run;
+  const { client, key } = run;
   const firstHeight = (await client.height()) + 1n;
   const added: Attempt[] = [];
-  for (const { payments, maxFee } of transactions) {
+  for (const { payments, maxFee, sign } of transactions) {
     const unsigned = await prepareUnsigned(run, payments, { ...options, maxFee });
-    const signed = signer && (await signTransaction(unsigned, signer));
+    const signed = key && (await sign(unsigned, key));
     added.push({
       state: 'pending',
       payments,
@@ -191,6 +198,6 @@ async function requireRoomForProposal({ client, group, sender }: Run): Promise<v
   throw incomplete(`a member can have ${MAX_PROPOSALS_PER_MEMBER} open proposals. Have the group execute them`);
 }
 
-function save({ journal, name, payments, attempts }: Run): Promise<void> {
-  return journal.write(name, payments.length, attempts);
+function save({ journal, name, payments, attempts, accepted }: Run): Promise<void> {
+  return journal.write(name, { rowCount: payments.length, attempts, accepted: [...accepted] });
 }

@@ -35,9 +35,9 @@ export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<n
   const layout = localnetLayout(options.directory);
   mkdirSync(layout.directory, { recursive: true });
   const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
-  const interrupt = watchInterrupt();
-  const table = new LiveTable(options.json ? process.stderr : process.stdout);
   try {
+    using interrupt = watchInterrupt();
+    const table = new LiveTable(options.json ? process.stderr : process.stdout);
     const status = await prepareNetwork(layout, options);
     const network = new ByronLocalnet(layout, status, options.script, (text) => table.print(text));
     // However this process exits, it leaves no node running.
@@ -53,7 +53,6 @@ export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<n
       process.off('exit', lastResort);
     }
   } finally {
-    interrupt.detach();
     release();
   }
 }

@@ -42,8 +42,8 @@ function listSecrets(value: unknown, path: Path, traced: TracedConfig): readonly
   // The URL of a database may have several hosts or none, which `URL` refuses.
   const url = URL.canParse(value) ? value : value.replace(/@[^/?#@]*(?=[^@]*$)/, '@host');
   const urls = url.includes('://') && URL.canParse(url) ? [url] : [];
-  const whole: Record<string, string> = isSecret(path, traced.overrides)
-    ? { secret: toByteText(Buffer.from(value)) }
-    : {};
-  return findSecrets(urls, whole).credentials;
+  if (!isSecret(path, traced.overrides)) return findSecrets(urls, {}).credentials;
+  // An error may quote only the key in a path or a body, so those are searched like the rest of a URL.
+  const asUrl = `http://localhost/${value.replace(/[^\w.~%+=?&-]+/g, '/')}`;
+  return findSecrets(urls.length > 0 ? urls : [asUrl], { secret: toByteText(Buffer.from(value)) }).credentials;
 }

@@ -1,5 +1,6 @@
 /** What a dump contains. Nothing here reads a key, a password file, the database, or the body of a message. */
-import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+
+import { fstatSync, readSync, statSync } from 'node:fs';
 import { release } from 'node:os';
 import { isLocalGatewayHome } from '#actors/pocket/gateway/io/local-servicers.ts';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
@@ -9,6 +10,7 @@ import type { TracedConfig } from '#config/load.ts';
 import { POLL_OPTIONS } from '#local-network/node-observer.ts';
 import { AdminClient, SIGNER } from '#nodes/admin.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { openForReading } from '#runtime/io/files/open-for-reading.ts';
 import { thisMachine } from '#runtime/io/process/machine.ts';
 import { versionWithCommit } from '#runtime/io/process/version.ts';
 import { crashReportSchema, deadLetterSchema, readRecords } from '#runtime/supervision/records/files.ts';
@@ -78,13 +80,9 @@ function readLogEnd(file: string): string {
       'FILE_UNUSABLE',
       `there is no log file ${file}. Save the log to a file, and pass that with --log`,
     );
-  const fd = openSync(file, 'r');
-  try {
-    const start = Math.max(0, fstatSync(fd).size - MAX_LOG_BYTES);
-    const bytes = Buffer.alloc(MAX_LOG_BYTES);
-    const text = bytes.toString('utf8', 0, readSync(fd, bytes, 0, bytes.length, start));
-    return start === 0 ? text : text.replace(/^[^\n]*\n?/, '');
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openForReading(file);
+  const start = Math.max(0, fstatSync(opened.fd).size - MAX_LOG_BYTES);
+  const bytes = Buffer.alloc(MAX_LOG_BYTES);
+  const text = bytes.toString('utf8', 0, readSync(opened.fd, bytes, 0, bytes.length, start));
+  return start === 0 ? text : text.replace(/^[^\n]*\n?/, '');
 }

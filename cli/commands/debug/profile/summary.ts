@@ -34,8 +34,7 @@ export function summarizeProfile({ nodes, samples, startTime, endTime }: CpuProf
     const { functionName, url, lineNumber } = byId.get(id)!.callFrame;
     const [name, location] = [functionName || '(anonymous)', url && `${url}:${lineNumber + 1}`];
     const key = `${name} ${location}`;
-    if (!counts.has(key)) counts.set(key, { name, location, self: 0, total: 0 });
-    return counts.get(key)!;
+    return counts.getOrInsertComputed(key, () => ({ name, location, self: 0, total: 0 }));
   };
   for (const [id, count] of hits) {
     countsOf(id).self += count;

@@ -45,7 +45,13 @@ function collectBalances(file: string, table: Table, context: Context): Map<stri
       throw invalidValue('this address is a pool. To fund the treasury, set treasury in the network file');
     if (lines.has(to))
       throw invalidValue(`line ${lines.get(to)} has the same address. Keep one row, with the whole amount`);
-    context.addresses.push({ address: to, role: 'payment', text: texts.get(line)!, place: `${file} line ${line}` });
+    context.addresses.push({
+      address: to,
+      role: 'payment',
+      text: texts.get(line)!,
+      place: `${file} line ${line}`,
+      purpose: String(amount),
+    });
     lines.set(to, line);
     balances.set(to, amount);
   });

@@ -64,18 +64,22 @@ export class Field {
     return `${this.#file.name} line ${this.#file.lineOf(this.#path)}`;
   }
 
+  get #key(): string {
+    return this.#path.filter((part) => typeof part === 'string').join('.');
+  }
+
   warn(problem: string): void {
     this.#file.spelling.warnings.add(this.#place, problem);
   }
 
   /** Records for the review that `text` stands here for this hex address, and returns the address. */
   recordAddress(text: string, address: string): string {
-    this.#file.spelling.addresses.push({ address, role: 'other', text, place: this.#place });
+    this.#file.spelling.addresses.push({ address, role: 'other', text, place: this.#place, purpose: this.#key });
     return address;
   }
 
   invalid(problem: string): CodedError {
-    const key = this.#path.filter((part) => typeof part === 'string').join('.');
+    const key = this.#key;
     return invalidLine(this.#file.name, this.#file.lineOf(this.#path), key === '' ? problem : `${key}: ${problem}`);
   }
 

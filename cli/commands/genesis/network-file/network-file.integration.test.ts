@@ -6,6 +6,7 @@ import { toBech32 } from '#chain/encoding/address-text.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { decodeStateLines } from '#chain/genesis/state-file.ts';
 import { POOL_DAO } from '#chain/state/pools.ts';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { parseGenesisFile, readGenesis } from '#config/genesis-file.ts';
 import { genesisStatePath, homeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
@@ -341,7 +342,8 @@ test('a rehearsal keeps every amount, also in a state file, but no key, host or 
     setting('vote_weight: validator'),
     replace('params:', `params:\n  message_send_fee_owner: ${HOLDER}`),
   );
-  await runBeside(file, 'genesis build network.yaml --allow ADDRESS_UNKNOWN');
+  const build = 'genesis build network.yaml';
+  await runBeside(file, `${build} ${suggestedOptions((await runBeside(file, build)).stderr)}`);
   const layout = localnetLayout(join(file, '../rehearsal'));
   const { nodes, network_id } = await prepareNetwork(layout, rehearsalOptions(file, 4));
   const [real, rehearsed] = [join(file, '../genesis.json'), homeLayout(layout.home(4)).genesis];

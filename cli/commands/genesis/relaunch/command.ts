@@ -19,6 +19,7 @@ import { findOwnLocation } from '#runtime/io/postgres/embedded/location.ts';
 import { stopOrphanedServer } from '#runtime/io/postgres/embedded/server.ts';
 import { describeRole } from '../../init/command.ts';
 import { type LoadedGenesis, loadGenesisFile, requireHash } from '../../init/genesis.ts';
+import { warnOfHeldFounder } from '../../signer/unrecorded-key.ts';
 import { ownOptions } from '../parent-options.ts';
 import { findRelaunchHazards } from '../review/relaunch-hazards.ts';
 import { finishMove, planMove } from './move-home.ts';
@@ -57,9 +58,11 @@ async function relaunch(file: string, flags: Flags): Promise<void> {
   const made = { home: layout.home, network_id: genesis.networkId, genesis_sha256: hash };
   if (json) printJson(made);
   else print(formatFields(made, 14));
-  const { signer, p2p } = loadConfig(layout.home);
+  const config = loadConfig(layout.home);
+  const { signer, p2p } = config;
   if (signer.remote !== '') note('Run this command in the home of the remote signer too.');
   else note(describeRole(genesis, (await readKeyInfo(signer.key_file)).address, p2p.listen[0] ?? '', {}));
+  await warnOfHeldFounder({ layout, config, genesis });
 }
 
 /** A return to an earlier launch chooses nothing. @throws as refuseHazards */

@@ -1,5 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { isSoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { writeMark } from '#actors/pocket/signer/io/unused-key-mark.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { note } from '#cli/terminal/terminal.ts';
 import { type PinnedGenesis, pinGenesis } from '#config/genesis-file.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
@@ -13,6 +15,7 @@ import {
 } from '#config/launch-history.ts';
 import { loadConfig } from '#config/load.ts';
 import type { NodeConfig } from '#config/schema.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { attempt } from '#runtime/util/attempt.ts';
@@ -75,6 +78,7 @@ export async function planMove(
   mkdirSync(archive.home, { recursive: true });
   writeFileAtomically(archive.genesis, text);
   for (const directory of [archive.home, layout.launches]) await syncDirectory(directory);
+  if (isLeaving && !returning?.has_run) await markIfOwnKey(layout, config, from.network_id);
   const others = history.earlier.filter(({ network_id }) => network_id !== networkId && network_id !== from.network_id);
   await writeHistory(layout, {
     current: {
@@ -87,6 +91,14 @@ export async function planMove(
       : others,
     pending: { ...(isLeaving && { leaving: from.network_id }), ...stray, settings },
   });
+}
+
+/** The home that could sign on the old chain may begin the new one. A restored copy of it may not: the original may have. */
+async function markIfOwnKey(layout: HomeLayout, { signer }: NodeConfig, networkId: string): Promise<void> {
+  const found = signer.remote === '' ? RecordFile.inspect(signer.record_file) : null;
+  if (found === null) return;
+  const { address } = await readKeyInfo(signer.key_file);
+  if (isSoundRecord(found, { address: fromHex(address), networkId })) writeMark(layout.unusedKeyMark, address);
 }
 
 /** The new chain gets a new record, with which this home would sign beside the key's new home. */

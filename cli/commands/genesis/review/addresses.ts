@@ -5,7 +5,7 @@ import { normalizeHex, toHex } from '#chain/encoding/hex.ts';
 import type { Genesis } from '#chain/genesis/genesis.ts';
 import { listNamedKeys } from '#cli/client/find-key.ts';
 import { defaultHome, type TargetFlags } from '#cli/client/resolve-node.ts';
-import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
+import type { PlacedHazard } from '#cli/client/review/findings.ts';
 import { type AddressUse, findAddressHazards } from '#sdk/client/review/addresses.ts';
 
 export interface WrittenAddress extends AddressUse {
@@ -13,6 +13,8 @@ export interface WrittenAddress extends AddressUse {
   readonly text: string;
   /** Such as `balances.csv line 7`. */
   readonly place: string;
+  /** What a file gives it, such as an amount or `owner.members`, which its allowance names too. Absent for an option. */
+  readonly purpose?: string;
 }
 
 interface Knowledge {
@@ -55,7 +57,11 @@ export function findWrittenHazards(
   return inRounds(written).flatMap((round) => {
     const uses = [...round.values()];
     return findAddressHazards(uses, { chain, ownAddresses, typedAddresses: uses.map(({ text }) => text) }).map(
-      (hazard) => ({ ...hazard, place: round.get(normalizeHex(hazard.address!))!.place }),
+      (hazard) => {
+        const { place, purpose } = round.get(normalizeHex(hazard.address!))!;
+        const origin = purpose === undefined ? { isTyped: true } : { subject: `${hazard.address}:${purpose}` };
+        return { ...hazard, place, ...origin };
+      },
     );
   });
 }

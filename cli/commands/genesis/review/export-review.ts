@@ -6,7 +6,7 @@ import { toHex } from '#chain/encoding/hex.ts';
 import { canOmittedValidatorReturn } from '#chain/genesis/export-genesis.ts';
 import { splitAddresses } from '#chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER, ownerOf, ownerParamsIn } from '#chain/state/params.ts';
-import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
+import type { PlacedHazard } from '#cli/client/review/findings.ts';
 import { allowListRisk, quorumRisk } from '../control.ts';
 import { findWrittenHazards, type WrittenAddress } from './addresses.ts';
 import { signingKeyRisks } from './genesis-hazards.ts';
@@ -38,6 +38,7 @@ export function reviewExport(
   const chosen: Risk[] = [
     [
       laterIbcHeight !== null,
+      `later-ibc-packets:${laterIbcHeight}`,
       `IBC packets or handshakes changed in later blocks, up to ${laterIbcHeight}. If another chain has seen them, tokens are duplicated or lost`,
       'Omit --height, to export the last block',
     ],
@@ -45,6 +46,7 @@ export function reviewExport(
       allowListInForce(oldParams) === '' &&
         allowListInForce(params) !== '' &&
         params.get(ownerOf(VALIDATOR_ALLOW_LIST)) === DEFAULT_OWNER,
+      'unchangeable-allow-list',
       'nobody governs the network, so nobody could ever add a validator to the new allow list',
       'Name an --owner',
     ],

@@ -7,6 +7,7 @@ import { after, before, test } from 'node:test';
 import { allowListInForce } from '#chain/consensus/voting-rules.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import type { AllowedCode } from '#cli/client/review/options.ts';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { readGenesis } from '#config/genesis-file.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { addressOfKey } from '#sdk/client/signer.ts';
@@ -41,11 +42,14 @@ const FUNDED = `${PLAIN} --account ${A}=9pokt`;
 const FOUNDER = 'genesis founder out.yaml --home home --name A --commission 5% --unencrypted --announce a.example';
 const owner = (text: string): Edit => replace(/owner:\n.*\n.*/, `owner: ${text}`);
 
-/** Refuses in every form with the same code and writes nothing, and goes on if the code is named. */
+/** Refuses in every form with the same code and writes nothing, and goes on with the options that it suggests. */
 async function assertGated(file: string, line: string, code: AllowedCode, message: RegExp): Promise<void> {
   const listFiles = (): string[] => readdirSync(join(file, '..'));
   const files = listFiles();
   const forms = ['', ' --json', ' --allow TX_REFUSED', ...(line === BUILD ? [' --dry-run'] : [])];
+  // A code alone names only an address that is on the command line.
+  if (code.endsWith('_RISK') || line === BUILD || line === RELAUNCH) forms.push(` --allow ${code}`);
+  let options = '';
   for (const form of forms) {
     const { code: exit, stdout, stderr } = await runBeside(file, line + form);
     const context = `${line}${form}\n${stdout}${stderr}`;
@@ -54,8 +58,9 @@ async function assertGated(file: string, line: string, code: AllowedCode, messag
     assert.match(stdout + stderr, message, context);
     assert.doesNotMatch(stdout, /genesis_sha256/, context);
     assert.deepEqual(listFiles(), files, context);
+    options ||= suggestedOptions(stderr);
   }
-  const { code: exit, stderr } = await runBeside(file, `${line} --allow ${code}`);
+  const { code: exit, stderr } = await runBeside(file, `${line} ${options}`);
   assert.equal(exit, 0, `${line}\n${stderr}`);
   assert.match(stderr, new RegExp(`^allowed ${code}`, 'm'));
 }
@@ -66,7 +71,7 @@ before(async () => {
   const file = save(replace('acme.yaml', 'own.yaml'), owner('nobody'), inBech32);
   const founder = FOUNDER.replace('out', 'own').replace('a.example', '127.0.0.1:1');
   const made = await runBeside(file, `${founder} --output ${bech32(OUTPUTS[0])} --stake 9000000pokt --field validator`);
-  await runBeside(file, `${BUILD} --allow LAUNCH_RISK`);
+  await runBeside(file, `${BUILD} ${suggestedOptions((await runBeside(file, BUILD)).stderr)}`);
   await runBeside(file, 'init --genesis genesis.json --home home --unencrypted');
   const home = join(file, '../home');
   running = { file, home, validator: made.stdout.trim(), network: await startHome(homeLayout(home)) };
@@ -147,12 +152,14 @@ test('hex is no hazard if the key directory, another line or the old chain knows
   await assertPasses(`${FOUNDER} --output ${own}`);
   assert.match(readFileSync(join(file, '../out.yaml'), 'utf8'), new RegExp(`^output: ${bech32(own)}$`, 'm'));
   await assertPasses(`${FUNDED} --owner ${HOLDER}`);
+  await assertPasses(`${FUNDED} --owner ${UNKNOWN_HEX} --allow ADDRESS_UNKNOWN`);
   for (const split of ['', ' --split']) await assertPasses(exportLine(`--owner ${HOLDER}${split}`));
 });
 
 test('a risky parameter or setting is refused in a network file', async () => {
   const risks: [AllowedCode, RegExp, ...Edit[]][] = [
     ['PARAM_RISK', /message_send_fee is 0/, replace('0.02pokt', '0')],
+    ['PARAM_RISK', /10,000 times as much/, replace('0.02pokt', '100pokt')],
     ['PARAM_RISK', /fill the state/, param('state_byte_price: 0')],
     ['PARAM_RISK', /6 GB/, param('max_state_bytes: 3GiB')],
     ['PARAM_RISK', /fork the chain/, param('double_sign_burn_percentage: 0%')],
@@ -184,6 +191,44 @@ test('a risky parameter or setting is refused in a network file', async () => {
     ],
   ];
   for (const [code, message, ...edits] of risks) await assertGated(save(...edits, inBech32), BUILD, code, message);
+});
+
+test('founders share an allowance, which covers no later risk of its code', async () => {
+  const rich = replace('1234.5', '200000');
+  const unknown =
+    (...rows: string[]) =>
+    (text: string, name: string) =>
+      name === 'balances.csv' ? `${text}${rows.join('\n')}\n` : text;
+  const rows = [...'1234567'].map((digit) => `${digit.padStart(40, 'e')},1`);
+  const cases: [code: AllowedCode, seen: Edit, ...later: Edit[]][] = [
+    [
+      'LAUNCH_RISK',
+      rich,
+      replace('threshold: 2', 'threshold: 1'),
+      replace('200000', '900000'),
+      unknown(`${bech32(UNKNOWN_HEX)},200000`),
+    ],
+    ['LAUNCH_RISK', setting('tx_window_blocks: 9'), replace('blocks: 9', 'blocks: 2')],
+    ['PARAM_RISK', replace('0.02pokt', '5pokt'), replace('5pokt', '50pokt'), param('state_byte_price: 0')],
+    [
+      'ADDRESS_UNKNOWN',
+      unknown(`${UNKNOWN_HEX},1`),
+      replace(`${UNKNOWN_HEX},1`, `${UNKNOWN_HEX},2`),
+      replace(B!, UNKNOWN_HEX),
+    ],
+    ['ADDRESS_UNKNOWN', unknown(...rows), unknown(`${UNKNOWN_HEX},1`)],
+  ];
+  const unrelated: Edit = (text, name) => (name.endsWith('.yaml') ? `# Mine\n${text.replace('1e3', 'other')}` : text);
+  for (const [code, seen, ...later] of cases) {
+    const line = `${BUILD} ${suggestedOptions((await runBeside(save(inBech32, seen), BUILD)).stderr)}`;
+    assert.equal((await runBeside(save(inBech32, seen, unrelated), line)).code, 0, line);
+    for (const edit of later)
+      assert.match(
+        (await runBeside(save(inBech32, seen, edit), line)).stderr,
+        new RegExp(`^error ${code}: `, 'm'),
+        line,
+      );
+  }
 });
 
 test('a risky parameter or setting is refused in options', async () => {

@@ -2,9 +2,10 @@ import { formatParam } from '#api/text/params.ts';
 import { shortEpochWarning, VALIDATOR_ALLOW_LIST, VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
 import type { Genesis } from '#chain/genesis/genesis.ts';
 import { missedBlocksLimit } from '#chain/governance/downtime.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { protocolVersion } from '#chain/governance/protocol-state.ts';
 import { integerParam } from '#chain/state/param-value.ts';
-import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
+import type { PlacedHazard } from '#cli/client/review/findings.ts';
 import { findParamRisks } from '#sdk/client/review/param-risks.ts';
 
 /** The state that fits into the documented memory. */
@@ -19,6 +20,8 @@ export function findParamHazards({ params, voteWeight, blockInterval_ms: interva
     .flatMap(([name, value]) =>
       findParamRisks(name, all, intervalMs).map((hazard) => ({
         ...hazard,
+        // The same number of blocks is another period at another interval.
+        ...(PARAM_SPECS.get(name)?.unit === 'blocks' && { subject: `${hazard.subject}:${intervalMs}ms` }),
         place: `${name} is ${formatParam(name, value, intervalMs)}`,
       })),
     );

@@ -31,18 +31,14 @@ export async function runIbcLocalnet(options: LocalnetOptions): Promise<number> 
   const screen = new Screen(options.json ? process.stderr : process.stdout);
   const host = { script: options.script, note: (text: string) => screen.print(text) };
   const relayer = relayerProcess(layout, host);
-  const interrupt = watchInterrupt();
-  try {
-    return await withNetworkPair(layout, options, host, async (networks) => {
-      try {
-        return await run({ options, layout, networks, relayer, screen, interrupt });
-      } finally {
-        await relayer.stop();
-      }
-    });
-  } finally {
-    interrupt.detach();
-  }
+  using interrupt = watchInterrupt();
+  return await withNetworkPair(layout, options, host, async (networks) => {
+    try {
+      return await run({ options, layout, networks, relayer, screen, interrupt });
+    } finally {
+      await relayer.stop();
+    }
+  });
 }
 
 /** @throws USAGE */

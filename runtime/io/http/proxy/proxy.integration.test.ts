@@ -5,10 +5,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import { type AddressInfo, connect, type Server as Listener, type Socket } from 'node:net';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
 import { createCertificate } from '#test/support/certificate.ts';
+import { startHttp2Backend } from '#test/support/http2.ts';
 import { HttpClient } from '../client.ts';
 import type { ConnectOptions } from '../connector.ts';
 import { checkProxySettings, proxyFor } from './settings.ts';
@@ -51,8 +52,8 @@ describe('a proxy', () => {
   let proxy: Server;
   let requests: IncomingMessage[];
   let answer: string;
-  let destination: Server;
-  const portOf = (server: Server) => (server.address() as AddressInfo).port;
+  let destination: Listener;
+  const portOf = (server: Listener) => (server.address() as AddressInfo).port;
 
   before(async () => {
     origin = createServer((request, response) => response.end(request.headers.host)).listen(0, '127.0.0.1');
@@ -111,6 +112,19 @@ describe('a proxy', () => {
     assert.equal(await get('https://backend.invalid', { ca }), 'secure');
     await assert.rejects(get('https://backend.invalid'), { message: /self-signed/ });
     await assert.rejects(get('https://other.invalid', { ca }), { message: /altnames/ });
+  });
+
+  it('carries HTTP calls and WebSockets to a server that offers HTTP/2', needsOpenssl, async (t) => {
+    const { server, ca } = await startHttp2Backend(t);
+    destination = server;
+    const url = new URL('https://backend.invalid');
+    assert.equal(JSON.parse(await get(url.href, { ca })).result, '1.1');
+    const socket = new WebSocket(url, { agent: createAgent(url, { ca }) });
+    await once(socket, 'open');
+    socket.send('echo');
+    assert.equal(String((await once(socket, 'message'))[0]), 'echo');
+    socket.terminate();
+    assert.equal(requests.length, 2);
   });
 
   it('is not asked for an address that the guard blocks', async () => {

@@ -44,7 +44,7 @@ export function findSecrets(urls: readonly string[], headers: Readonly<Record<st
   const all = new Set(rare.flatMap(spellingsOf));
   return {
     credentials: [...credentials],
-    shortCredentials: [...all].filter((text) => !credentials.has(text)),
+    shortCredentials: [...all.difference(credentials)],
     addresses: [...new Set(urls.filter((url) => !isLoopback(url)).flatMap(addressesOf))],
     loopbackAddresses: [...new Set(urls.filter(isLoopback).flatMap(addressesOf))],
   };

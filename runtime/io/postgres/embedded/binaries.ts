@@ -5,7 +5,7 @@ import {
   cpSync,
   existsSync,
   lstatSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -156,16 +156,12 @@ export function findBinaries(identity: Identity | undefined, stateDirectory: str
 export async function withInitdb(binaries: Binaries, work: (initdb: string) => Promise<void>): Promise<void> {
   const { directory, initdb, template } = binaries;
   if (template === undefined || !SHELL_SYNTAX.test(directory)) return work(initdb);
-  const copy = mkdtempSync(join(SHELL_SYNTAX.test(tmpdir()) ? '/tmp' : tmpdir(), 'potoroo-initdb-'));
-  try {
-    for (const part of ['bin', 'lib', 'share']) {
-      cpSync(join(directory, part), join(copy, part), { recursive: true, verbatimSymlinks: true });
-    }
-    makeReadable(copy);
-    await work(join(copy, 'bin', 'initdb'));
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
+  using copy = mkdtempDisposableSync(join(SHELL_SYNTAX.test(tmpdir()) ? '/tmp' : tmpdir(), 'potoroo-initdb-'));
+  for (const part of ['bin', 'lib', 'share']) {
+    cpSync(join(directory, part), join(copy.path, part), { recursive: true, verbatimSymlinks: true });
   }
+  makeReadable(copy.path);
+  await work(join(copy.path, 'bin', 'initdb'));
 }
 
 function isTooLong(directory: string): boolean {

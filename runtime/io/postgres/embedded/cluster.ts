@@ -53,8 +53,9 @@ const making = new Map<string, Promise<void>>();
 async function templateCluster(context: ServerContext, directory: string): Promise<string> {
   const data = join(directory, 'data');
   if (existsSync(data)) return data;
-  const made = making.get(directory) ?? makeTemplate(context, directory, data).finally(() => making.delete(directory));
-  making.set(directory, made);
+  const made = making.getOrInsertComputed(directory, () =>
+    makeTemplate(context, directory, data).finally(() => making.delete(directory)),
+  );
   await made;
   return data;
 }

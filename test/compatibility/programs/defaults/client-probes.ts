@@ -21,8 +21,8 @@ const [BURST_READS, BURST_PAYMENTS] = [1_000, 100];
 const hang: Sdk.Transport = ({ signal }) =>
   new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
 const refuse: Sdk.Transport = () => Promise.reject(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }));
-const transfer = ({ messages, signerFromKey }: typeof Sdk): Sdk.Message =>
-  messages.send({ from: signerFromKey(SEED).address, to: BOB, amount: 1n });
+const transfer = ({ addressToBech32, messages, signerFromKey }: typeof Sdk): Sdk.Message =>
+  messages.send({ from: signerFromKey(SEED).address, to: addressToBech32(BOB), amount: 1n });
 
 /** The time until a call fails with this code, or with a relay's error that has it as its reason. */
 async function secondsUntil(code: string, call: Promise<unknown>): Promise<string> {
@@ -50,7 +50,8 @@ function describe({ url, body }: Sdk.TransportRequest): unknown[] {
 function requestOf(query: (client: Sdk.Client) => Promise<unknown>): Probe {
   return async ({ connect, node }) => {
     const transport = record(node);
-    await query(connect(transport));
+    // The node may refuse the request of an earlier release.
+    await Promise.allSettled([query(connect(transport))]);
     return describe(transport.requests.at(-1)!);
   };
 }
@@ -102,7 +103,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   },
   async 'ClientOptions.headers'({ connect, node }) {
     const transport = record(node);
-    await connect(transport).balance(ALICE);
+    await Promise.allSettled([connect(transport).balance(ALICE)]);
     return transport.requests.at(-1)!.headers;
   },
   'ClientOptions.connections': ({ connect, node }) => connect(node).limits.connections,
@@ -129,6 +130,16 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   ],
   async 'PrepareOptions.maxFee'({ sdk, connect, node }) {
     return (await connect(node).prepare(transfer(sdk))).maxFee;
+  },
+  async 'SendOptions.allow'({ sdk, connect, node }) {
+    const signer = sdk.signerFromKey(SEED);
+    const burn = sdk.messages.send({ from: signer.address, to: '00'.repeat(20), amount: 1n });
+    return connect(node)
+      .sign(signer, burn)
+      .then(
+        () => 'signs a hazard',
+        ({ code }) => code,
+      );
   },
   async 'fields of a transaction'({ sdk, connect, node }) {
     return Object.keys(await connect(node).prepare(transfer(sdk))).sort();

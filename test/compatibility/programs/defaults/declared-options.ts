@@ -1,31 +1,28 @@
 /** Finds the options of the libraries in their declarations: whatever a caller may leave out. */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type TS from 'typescript';
+import type { Declaration, ParameterDeclaration } from 'typescript/ast';
+import * as ts from 'typescript/sync';
 import type { Options } from './compare.ts';
-
-// An import would make the build bundle the compiler into dist/node_modules, away from its library files.
-const ts: typeof TS = createRequire(import.meta.url)('typescript');
 
 const LIBRARIES = ['client', 'light-client', 'actors'];
 
 interface Option {
   readonly name: string;
   /** It is the same in all types that inherit the option. */
-  readonly declaration: TS.Declaration | undefined;
+  readonly declaration: Declaration | undefined;
 }
 
 /** Names look like `client SendOptions.memo`, or like `actors request.lane` where the parameter's type has none. */
 export function listDeclaredOptions(checkout: string): Options {
   const { exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
   const entryOf = (library: string): string => join(checkout, exports[`./${library}`].types);
-  const settings = { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.es2023.d.ts'], types: [] };
-  const program = ts.createProgram(LIBRARIES.map(entryOf), settings);
-  const checker = program.getTypeChecker();
+  const settings = { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.esnext.d.ts'], types: [] };
+  using api = new ts.API();
+  const { checker } = api.createProgram(LIBRARIES.map(entryOf), settings).getProject();
   const names = new Map<unknown, Set<string>>();
   for (const library of LIBRARIES) {
-    const module = checker.getSymbolAtLocation(program.getSourceFile(entryOf(library))!)!;
+    const module = checker.getSymbolOfSourceFile(entryOf(library))!;
     for (const { name, declaration } of optionsOfExport(checker, module))
       names.set(declaration, (names.get(declaration) ?? new Set<string>()).add(`${library} ${name}`));
   }
@@ -33,7 +30,7 @@ export function listDeclaredOptions(checkout: string): Options {
 }
 
 /** Of a namespace, a function, or the constructor and the methods of a type. */
-function optionsOfExport(checker: TS.TypeChecker, exported: TS.Symbol): Option[] {
+function optionsOfExport(checker: ts.Checker, exported: ts.Symbol): Option[] {
   const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
   if (symbol.flags & ts.SymbolFlags.Module)
     return checker.getExportsOfModule(symbol).flatMap((inner) => optionsOfExport(checker, inner));
@@ -41,14 +38,14 @@ function optionsOfExport(checker: TS.TypeChecker, exported: TS.Symbol): Option[]
   return [symbol, ...(isType ? checker.getDeclaredTypeOfSymbol(symbol).getProperties() : [])].flatMap((callable) => {
     const type = checker.getTypeOfSymbol(callable);
     return [...type.getCallSignatures(), ...type.getConstructSignatures()]
-      .flatMap(({ parameters }) => parameters)
+      .flatMap((signature) => signature.getParameters())
       .flatMap((parameter) => optionsOfParameter(checker, callable.name, parameter));
   });
 }
 
 /** The optional fields of an object or of a list's items. A parameter without any may itself be optional. */
-function optionsOfParameter(checker: TS.TypeChecker, callable: string, parameter: TS.Symbol): Option[] {
-  const declaration = parameter.valueDeclaration as TS.ParameterDeclaration;
+function optionsOfParameter(checker: ts.Checker, callable: string, parameter: ts.Symbol): Option[] {
+  const declaration = parameter.valueDeclaration!.resolve() as ParameterDeclaration;
   const given = checker.getTypeOfSymbol(parameter).getNonNullableType();
   const type = checker.isArrayType(given) ? given.getNumberIndexType()! : given;
   const fields = type.getProperties().filter(({ flags }) => flags & ts.SymbolFlags.Optional);
@@ -56,5 +53,8 @@ function optionsOfParameter(checker: TS.TypeChecker, callable: string, parameter
     return declaration.questionToken ? [{ name: `${callable}.${parameter.name}`, declaration }] : [];
   // The name as it is written, because that of an aliased interface may be internal.
   const owner = /^(?:readonly )?(\w+)(?:<.*>)?(?:\[\])?$/.exec(declaration.type!.getText())?.[1] ?? callable;
-  return fields.map(({ name, valueDeclaration }) => ({ name: `${owner}.${name}`, declaration: valueDeclaration }));
+  return fields.map(({ name, valueDeclaration }) => ({
+    name: `${owner}.${name}`,
+    declaration: valueDeclaration?.resolve(),
+  }));
 }

@@ -8,22 +8,19 @@ import type * as Load from '#config/load.ts';
 import type * as MachineDefaults from '#config/machine-defaults.ts';
 import type * as Postgres from '#runtime/io/postgres/embedded/settings.ts';
 import { thisMachine } from '#runtime/io/process/machine.ts';
-import { importFrom } from '../import-from.ts';
+import { importLibrary } from '../import-from.ts';
 import { flatten } from './compare.ts';
 
-/** The first argument has the build's compiled sources in dist/. The second is an empty directory. */
+/** The first argument is a package whose `imports` can be loaded. The second is an empty directory. */
 const [build, home] = process.argv.slice(2) as [string, string];
 const POSTGRES_VERSION = 18;
 
-const { parseConfig } = await importFrom<typeof Load>(build, 'dist/config/load.js');
-const { ibcConfigSchema } = await importFrom<typeof Ibc>(build, 'dist/config/ibc.js');
-const { loadByronConfig } = await importFrom<typeof Byron>(build, 'dist/config/byron.js');
-const { serverSettings } = await importFrom<typeof Postgres>(build, 'dist/runtime/io/postgres/embedded/settings.js');
+const { parseConfig } = await importLibrary<typeof Load>(build, '#config/load.ts');
+const { ibcConfigSchema } = await importLibrary<typeof Ibc>(build, '#config/ibc.ts');
+const { loadByronConfig } = await importLibrary<typeof Byron>(build, '#config/byron.ts');
+const { serverSettings } = await importLibrary<typeof Postgres>(build, '#runtime/io/postgres/embedded/settings.ts');
 // The configuration already has the memory limits. Every other function there takes a machine.
-const { memoryLimits: _, ...rules } = await importFrom<typeof MachineDefaults>(
-  build,
-  'dist/config/machine-defaults.js',
-);
+const { memoryLimits: _, ...rules } = await importLibrary<typeof MachineDefaults>(build, '#config/machine-defaults.ts');
 
 const machine = thisMachine();
 const byMachine = Object.entries(rules).map(([name, rule]) => [

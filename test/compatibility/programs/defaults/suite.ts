@@ -88,7 +88,7 @@ async function readClient(checkout: string, nodeUrl: string): Promise<Defaults> 
 
 /** Each printer changes its whole process, or reads the machine only once. Returns its JSON. */
 async function runPrinter(subject: string, args: readonly string[], variables = {}) {
-  const program = fileURLToPath(new URL(`./print-${subject}.js`, import.meta.url));
+  const program = fileURLToPath(new URL(`./print-${subject}.ts`, import.meta.url));
   const options = { env: { ...process.env, ...variables }, timeout: PROGRAM_LIMIT_MS };
   return JSON.parse(await outputOf([process.execPath, program, ...args], options));
 }

@@ -1,4 +1,4 @@
-/** A program that uses only what the actor library of 1.0.0 had, with every default. Its actor loads this file too. */
+/** A program that uses only what the actor library of 2.0.0 had, with every default. Its actor loads this file too. */
 import assert from 'node:assert/strict';
 import { isMainThread } from 'node:worker_threads';
 import type * as Actors from '#runtime/index.ts';

@@ -1,4 +1,4 @@
-/** A payout program that uses only what 1.0.0 had. It sends all its payments at once, and checks each recipient. */
+/** A payout program that uses only what 2.0.0 had. It sends all its payments at once, and checks each recipient. */
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
 import { parseArgs } from 'node:util';
@@ -10,7 +10,10 @@ const RECIPIENTS = 100;
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { transport: { type: 'boolean' } } });
 const [nodeUrl, seed, count] = positionals as [string, string, string];
 const payments = Number(count);
-const { Client, messages, signerFromKey } = await importLibrary<typeof Sdk>(process.env.CHECKOUT!, 'potoroo/client');
+const { addressToBech32, Client, messages, signerFromKey } = await importLibrary<typeof Sdk>(
+  process.env.CHECKOUT!,
+  'potoroo/client',
+);
 
 const statuses: Record<number, number> = {};
 subscribe('undici:request:headers', (event) => {
@@ -26,7 +29,9 @@ const transport: Sdk.Transport = async ({ url, method, headers, body, signal }) 
 
 const client = new Client(nodeUrl, values.transport ? { transport } : {});
 const payer = signerFromKey(seed);
-const recipients = Array.from({ length: RECIPIENTS }, (_, index) => payer.address.slice(3) + (100 + index));
+const recipients = Array.from({ length: RECIPIENTS }, (_, index) =>
+  addressToBech32(payer.address.slice(3) + (100 + index)),
+);
 const pay = (index: number) =>
   client.send(payer, messages.send({ from: payer.address, to: recipients[index % RECIPIENTS]!, amount: 1n }));
 const results = await Promise.allSettled(Array.from({ length: payments }, (_, index) => pay(index)));

@@ -20,7 +20,7 @@ const FUNDS = '1000pokt';
 export async function runUnderLoad(workspace: string, payments: number): Promise<FailedTest[]> {
   const failures: FailedTest[] = [];
   const run = async (test: string, name: string, ...args: string[]): Promise<void> => {
-    const program = fileURLToPath(new URL(`./${name}.js`, import.meta.url));
+    const program = fileURLToPath(new URL(`./${name}.ts`, import.meta.url));
     const options = { env: { ...process.env, CHECKOUT: workspace }, timeout: PROGRAM_LIMIT_MS };
     const { code, stdout, stderr } = await runProgram([process.execPath, program, ...args], options);
     if (code === 0) console.log(`    ${test}: ${stdout.trimEnd()}`);

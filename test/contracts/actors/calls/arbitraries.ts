@@ -1,5 +1,6 @@
-import fc from 'fast-check';
-import { CONTAINERS, CONVERTED_VALUES, LIMIT_VALUES, ODD_VALUES, type Recipe, VIEWS } from './recipe.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
+import { attempt } from '#runtime/util/attempt.ts';
+import { CONTAINERS, CONVERTED_VALUES, instanceOf, LIMIT_VALUES, ODD_VALUES, type Recipe, VIEWS } from './recipe.ts';
 
 const ODD_KEYS = ['__proto__', 'constructor', 'toJSON', 'toString', 'hasOwnProperty', 'length', '', '0', '7', '-0'];
 const unit = fc.constantFrom('a', '\0', '"', '\\', 'é', '€', '\ufeff', '\ud83d', '\ude00', '\uffff');
@@ -26,12 +27,11 @@ function containerOf(entry: fc.Arbitrary<Recipe>): fc.Arbitrary<Recipe> {
 export const recipes = fc.oneof(leaf, containerOf(leaf));
 export const bodies = containerOf(fc.oneof(leaf, containerOf(recipes)));
 
-export function bodyWith(value: Recipe): Recipe {
+function bodyWith(value: Recipe): Recipe {
   return { container: 'object', entries: [['value', value]] };
 }
 
-/** Each odd value alone, because a body with nothing else odd may take a faster path. */
-export const EXAMPLE_BODIES = [
+const EXAMPLES: readonly Recipe[] = [
   ...Object.keys(VIEWS).map((view) => ({ view, length: 3 })),
   ...Object.keys({ ...ODD_VALUES, ...LIMIT_VALUES }).map((named) => ({ named })),
   ...Object.keys(CONVERTED_VALUES).map((converted) => ({ converted })),
@@ -45,4 +45,18 @@ export const EXAMPLE_BODIES = [
     }),
   ),
   ...ODD_KEYS.map((odd) => ({ json: { [odd]: 1 } })),
-].map(bodyWith);
+];
+
+/** Every global class that needs no argument, so that those of a new Node.js are tested too. */
+function globalClasses(): Recipe[] {
+  const canMake = (name: string) => attempt(() => !('toJSON' in (instanceOf(name) as object)));
+  // The constructor of `Buffer` is deprecated.
+  const names = Object.getOwnPropertyNames(globalThis).filter((name) => /^[A-Z]/.test(name) && name !== 'Buffer');
+  return names.filter(canMake).map((global) => ({ global }));
+}
+
+/** Each odd value alone, because one with nothing else odd may take a faster path: at the top, in a field and deeper. */
+export function examples(): Recipe[] {
+  const inList = (value: Recipe): Recipe => ({ container: 'array', entries: [['', value]] });
+  return [...EXAMPLES, ...globalClasses()].flatMap((value) => [value, bodyWith(value), bodyWith(inList(value))]);
+}

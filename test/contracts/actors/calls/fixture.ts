@@ -1,8 +1,9 @@
 import { EventEmitter } from 'node:events';
-import { type ActorHandle, LONG_TIMEOUTS, listen, type Mode, QUIET, supervise } from '../library.ts';
+import { type ActorHandle, type ActorSystem, LONG_TIMEOUTS, listen, type Mode, QUIET, supervise } from '../library.ts';
 import actor, { subject } from './subject.ts';
 
 export interface Fixture {
+  readonly system: ActorSystem;
   readonly peer: ActorHandle<typeof subject>;
   /** Emits `published` with a body, and `crash` with an error. */
   readonly notices: EventEmitter;
@@ -16,7 +17,7 @@ export async function withSubject(
 ): Promise<string[]> {
   const notices = new EventEmitter();
   const losses: string[] = [];
-  const source = mode === 'one thread' ? { actor } : { module: import.meta.resolve('./subject.js') };
+  const source = mode === 'one thread' ? { actor } : { module: import.meta.resolve('./subject.ts') };
   const pool = mode === 'a pool' ? { pool: { size: 1 } } : {};
   const system = await supervise([{ protocol: subject, ...source, ...pool, ...LONG_TIMEOUTS, ...limits }], {
     ...QUIET,
@@ -26,6 +27,6 @@ export async function withSubject(
     onCrash: ({ error }) => void notices.emit('crash', error),
     onLoss: ({ count, code }) => void losses.push(...Array(count).fill(code)),
   });
-  await check({ peer: system.peer(subject), notices }).finally(() => system.stop());
+  await check({ system, peer: system.peer(subject), notices }).finally(() => system.stop());
   return losses;
 }

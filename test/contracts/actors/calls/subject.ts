@@ -1,9 +1,12 @@
 /** The actor of the rules about single calls. Recipes reach it as JSON text. */
+import type * as Library from '#runtime/index.ts';
 import { defineActor, defineProtocol, message, request, TIMEOUT_MS } from '../library.ts';
 import { inStyle, type Style } from '../styles.ts';
 import { describe } from './oracle.ts';
 import { build } from './recipe.ts';
 import { buildThrown } from './thrown.ts';
+
+export const { transfer }: typeof Library = await import(process.env.ACTORS_BUNDLE ?? 'potoroo/actors');
 
 type Order = { json: string; style: Style };
 
@@ -16,6 +19,10 @@ export const subject = defineProtocol('subject', {
     reply: request<Order, object>('normal', TIMEOUT_MS),
     publish: request<Order, object>('normal', TIMEOUT_MS),
     raise: request<Order, object>('normal', TIMEOUT_MS),
+    /** Transfers the bytes back, in the reply or in an event. */
+    giveBack: request<{ bytes: Uint8Array; asEvent: boolean }, object>('normal', TIMEOUT_MS),
+    /** The length that the bytes of the last `giveBack` have now. */
+    kept: request<object, { length: number }>('normal', TIMEOUT_MS),
     isMethod: request<object, { isMethod: boolean }>('normal', TIMEOUT_MS),
     /** Whether the next body crashes the actor. */
     arm: request<{ crashes: boolean }, object>('normal', TIMEOUT_MS),
@@ -29,6 +36,7 @@ export default defineActor({
   start(context) {
     const taken: string[] = [];
     let isArmed = false;
+    let given: Uint8Array = new Uint8Array(0);
 
     function take(body: object): void {
       if (isArmed) throw new WebAssembly.RuntimeError('unreachable');
@@ -49,6 +57,12 @@ export default defineActor({
         inStyle(style, () => {
           throw buildThrown(JSON.parse(json));
         }),
+      giveBack({ bytes, asEvent }: { bytes: Uint8Array; asEvent: boolean }) {
+        given = transfer(bytes);
+        if (asEvent) context.emit('published', { bytes });
+        return asEvent ? {} : { list: [bytes] };
+      },
+      kept: () => ({ length: given.length }),
       isMethod(): { isMethod: boolean } {
         return { isMethod: this === ask };
       },

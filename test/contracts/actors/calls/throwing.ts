@@ -1,5 +1,5 @@
-/** Rule 4: whatever the handler of a request throws. */
-import fc from 'fast-check';
+/** The rule Errors: whatever the handler of a request throws. */
+import * as fc from '#runtime/testing/fast-check.ts';
 import { CodedError, type Mode } from '../library.ts';
 import { forAll, holds, same } from '../rules.ts';
 import { STYLES, type Style } from '../styles.ts';
@@ -9,10 +9,14 @@ import { describe, expectedOf, REFUSED } from './oracle.ts';
 import { build } from './recipe.ts';
 import { buildThrown, ERRORS, type Thrown } from './thrown.ts';
 
+function isError(value: unknown): boolean {
+  return value instanceof Error || Error.isError(value);
+}
+
 /** An error in a field, or in a list there, keeps more than its clone would. */
 const nonErrors = recipes.filter((recipe) => {
   const { value } = build(recipe);
-  return !(Array.isArray(value) ? Object.values(value) : [value]).some((item) => item instanceof Error);
+  return !(Array.isArray(value) ? Object.values(value) : [value]).some(isError);
 });
 const values = fc.record({ value: nonErrors });
 
@@ -28,24 +32,30 @@ const EXAMPLES = Object.keys(ERRORS).map((kind): [Thrown, Style] => [
   { kind, message: kind, fields: [], cause: null },
   'sync',
 ]);
+/** An index is listed before every other key. */
+EXAMPLES.push([{ value: { container: 'object', entries: [['7', { named: 'changingGetter' }]] } }, 'sync']);
 
 function checkField(path: string, received: Error, key: string, sent: unknown): void {
   const expected = expectedOf(sent);
   const field = Object.getOwnPropertyDescriptor(received, key)?.value;
-  same(4, `${path}.${key}`, describe(field), expected === REFUSED ? describe(undefined) : expected);
+  same('Errors', `${path}.${key}`, describe(field), expected === REFUSED ? describe(undefined) : expected);
 }
 
 function checkError(path: string, received: unknown, thrown: Thrown): void {
-  holds(4, received instanceof Error, `${path} is not an error`);
+  holds('Errors', received instanceof Error, `${path} is not an error`);
   if ('value' in thrown) {
     checkField(path, received, 'cause', buildThrown(thrown, 'received'));
     return;
   }
   const sent = buildThrown(thrown, 'received') as Error;
-  holds(4, received.stack?.includes('buildThrown'), `${path}.stack lacks the function that threw: ${received.stack}`);
-  same(4, `the name and message of ${path}`, [received.name, received.message], [sent.name, sent.message]);
+  holds(
+    'Errors',
+    received.stack?.includes('buildThrown'),
+    `${path}.stack lacks the function that threw: ${received.stack}`,
+  );
+  same('Errors', `the name and message of ${path}`, [received.name, received.message], [sent.name, sent.message]);
   for (const [key, field] of Object.entries(sent)) checkField(path, received, key, field);
-  if (thrown.cause === null) same(4, `${path}.cause`, received.cause, undefined);
+  if (thrown.cause === null) same('Errors', `${path}.cause`, received.cause, undefined);
   else if ('value' in thrown.cause) checkField(path, received, 'cause', sent.cause);
   else checkError(`${path}.cause`, received.cause, thrown.cause);
 }
@@ -54,11 +64,11 @@ export async function checkThrowing(mode: Mode, runs: number): Promise<void> {
   await withSubject(mode, {}, ({ peer }) =>
     forAll(fc.tuple(anything, fc.constantFrom(...STYLES)), { runs, examples: EXAMPLES }, async ([thrown, style]) => {
       const error: unknown = await peer.ask('raise', { json: JSON.stringify(thrown), style }).catch((reason) => reason);
-      holds(4, error instanceof CodedError, 'the request did not reject with a CodedError');
+      holds('Errors', error instanceof CodedError, 'the request did not reject with a CodedError');
       const { code } = ('kind' in thrown ? buildThrown(thrown) : {}) as { code?: unknown };
-      same(4, 'the code', error.code, typeof code === 'string' ? code : 'INTERNAL_ERROR');
+      same('Errors', 'the code', error.code, typeof code === 'string' ? code : 'INTERNAL_ERROR');
       checkError('error', error, thrown);
-      same(9, 'the incarnation', (await peer.ask('report', {})).incarnation, 1);
+      same('Faults', 'the incarnation', (await peer.ask('report', {})).incarnation, 1);
     }),
   );
 }

@@ -49,7 +49,7 @@ export default defineActor({
       for (;;) {
         await other.room(TIMEOUT_MS);
         for (let call = 0; call < CALLS; call++) {
-          if (call % 10 === 0 && other.tell('take', parcelOf(incarnation, told))) told++;
+          if (call % 10 === 0 && other.tell('take', parcelOf(incarnation, told), { mayDrop: true })) told++;
           requireWhole(await other.ask('echo', parcelOf(incarnation, ++asked)), asked);
           if (++answered % CALLS === 0) onProgress();
         }

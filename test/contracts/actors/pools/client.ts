@@ -1,11 +1,15 @@
 /** An actor that sends jobs to the pool, as the main thread does. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ActorHandle, defineActor, defineProtocol, request, TIMEOUT_MS } from '../library.ts';
+import { type ActorHandle, defineActor, defineProtocol, listen, request, TIMEOUT_MS } from '../library.ts';
 import { outcomeOf } from '../rules.ts';
 import { type Job, worker } from './worker.ts';
 
-/** Sends all jobs in this turn. Resolves with `accepted`, `refused`, `replied` or an error code for each. */
-export function sendJobs(pool: ActorHandle<typeof worker>, jobs: readonly Job[]): Promise<string[]> {
+/** Sends all jobs in this turn. Resolves with `accepted`, `replied` or an error code for each. */
+export function sendJobs(
+  pool: ActorHandle<typeof worker>,
+  jobs: readonly Job[],
+  events: ReadonlyMap<number, number>,
+): Promise<string[]> {
   const send = async (job: Job): Promise<string> => {
     const { key, via, aborts } = job;
     if (via === 'tell') return pool.tell('run', job, { key }) ? 'accepted' : 'refused';
@@ -13,7 +17,8 @@ export function sendJobs(pool: ActorHandle<typeof worker>, jobs: readonly Job[])
     const reply = pool.ask('run', job, { key, signal: controller?.signal });
     if (aborts === 'at once') controller!.abort();
     if (aborts === 'later') void nextTurn().then(() => controller!.abort());
-    return (await reply).id === job.id ? 'replied' : 'a wrong reply';
+    if ((await reply).id !== job.id) return 'a wrong reply';
+    return events.has(job.id) ? 'replied' : 'replied too early';
   };
   return Promise.all(jobs.map((job) => outcomeOf(() => send(job))));
 }
@@ -23,5 +28,13 @@ export const client = defineProtocol('client', { ask: { send: request<Job[], str
 export default defineActor({
   protocol: client,
   uses: [worker],
-  start: ({ peer }) => ({ ask: { send: (jobs) => sendJobs(peer(worker), jobs) }, parallel: { normal: 8 } }),
+  listens: [worker],
+  start({ peer }) {
+    const events = new Map<number, number>();
+    return {
+      ask: { send: (jobs) => sendJobs(peer(worker), jobs, events) },
+      on: listen(worker, { finished: ({ id }) => void events.set(id, 1) }),
+      parallel: { normal: 8 },
+    };
+  },
 });

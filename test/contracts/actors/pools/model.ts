@@ -1,5 +1,5 @@
 /** The histories that the rules allow for a pool. It knows nothing of the library. */
-import { holds, same } from '../rules.ts';
+import { holds, type Rule, same } from '../rules.ts';
 import type { Entry } from './ledger.ts';
 import type { Job } from './worker.ts';
 
@@ -21,25 +21,26 @@ export interface History {
   readonly losses: readonly { from: string; to: string; count: number }[];
 }
 
-function checkJob(story: Story, { parallel, hasRestarted }: History, failedLives: ReadonlySet<number>): void {
-  const { starts, finishes, outcome, aborts, from, via } = story;
-  const expect = (rule: number, condition: boolean, otherwise: string): void => {
+function checkJob(story: Story, { parallel }: History, failedLives: ReadonlySet<number>): void {
+  const { starts, finishes, outcome, aborts, via } = story;
+  const expect = (rule: Rule, condition: boolean, otherwise: string): void => {
     if (!condition) holds(rule, false, `${JSON.stringify(story)} ${otherwise}`);
   };
   const hasCrashed = starts === 1 && failedLives.has(story.life);
-  expect(7, starts <= 1, 'ran twice');
-  expect(3, story.running <= parallel, 'ran in a busy lane');
-  expect(5, story.events === finishes || (hasCrashed && story.events === 0), 'lost or repeated its event');
-  if (outcome === 'replied') expect(3, finishes === 1, 'has a reply without a result');
-  else if (outcome === 'accepted') expect(5, finishes === 1 || hasCrashed, 'was not finished');
-  else if (outcome === 'ABORT_ERR') expect(7, aborts !== 'never', 'was not cancelled by its sender');
-  else if (outcome === 'KERNEL_TRAP') expect(9, story.faults === 1, 'got the error of another job');
-  else {
-    expect(7, ['refused', 'ACTOR_RESTARTED', 'SUPERVISOR_STOPPED'].includes(outcome), 'has an undocumented outcome');
-    const wasRefused = hasRestarted && starts === 0;
-    expect(7, wasRefused || (hasCrashed && via === 'ask'), 'failed, but no instance that crashed had begun it');
-  }
-  if (via === 'ask' && aborts === 'at once' && from === 'main') expect(5, starts === 0, 'began after its cancellation');
+  expect('Losses', starts <= 1, 'ran twice');
+  expect('Handlers', story.running <= parallel, 'ran in a busy lane');
+  expect('Order', story.events === finishes, 'lost or repeated its event');
+  expect('Order', outcome !== 'replied too early', 'has a reply that overtook its event');
+  if (outcome === 'replied') expect('Handlers', finishes === 1, 'has a reply without a result');
+  else if (outcome === 'accepted') expect('Order', finishes === 1 || hasCrashed, 'was not finished');
+  else if (outcome === 'ABORT_ERR') expect('Losses', aborts !== 'never', 'was not cancelled by its sender');
+  else if (outcome === 'KERNEL_TRAP') expect('Faults', story.faults === 1, 'got the error of another job');
+  else
+    expect(
+      'Crashes',
+      outcome === 'ACTOR_RESTARTED' && hasCrashed && via === 'ask',
+      'failed, but no instance that crashed had begun it',
+    );
 }
 
 function checkKeys({ stories, hasResized }: History): void {
@@ -50,8 +51,12 @@ function checkKeys({ stories, hasResized }: History): void {
     if (key === undefined || starts === 0) continue;
     const before = latest.get(`${from} ${key}`);
     // Two instances may begin their jobs at the same moment.
-    holds(5, before?.instance !== instance || before.order < order, `job ${id} overtook job ${before?.id} of its key`);
-    holds(5, hasResized || (instances.get(key) ?? instance) === instance, `key ${key} went to two instances`);
+    holds(
+      'Order',
+      before?.instance !== instance || before.order < order,
+      `job ${id} overtook job ${before?.id} of its key`,
+    );
+    holds('Order', hasResized || (instances.get(key) ?? instance) === instance, `key ${key} went to two instances`);
     latest.set(`${from} ${key}`, story);
     instances.set(key, instance);
   }
@@ -63,7 +68,11 @@ function checkLosses({ stories, losses }: History, from: string, failedLives: Re
   const doubtful = told.filter(({ finishes, life }) => finishes === 1 && failedLives.has(life)).length;
   const reports = losses.filter((loss) => loss.from === from && loss.to === 'worker');
   const reported = reports.reduce((sum, { count }) => sum + count, 0);
-  holds(7, reported >= lost && reported <= lost + doubtful, `${from} lost ${lost} jobs, and ${reported} were reported`);
+  holds(
+    'Losses',
+    reported >= lost && reported <= lost + doubtful,
+    `${from} lost ${lost} jobs, and ${reported} were reported`,
+  );
 }
 
 export function checkHistory(history: History): void {
@@ -72,10 +81,15 @@ export function checkHistory(history: History): void {
   for (const story of history.stories) checkJob(story, history, failedLives);
   checkKeys(history);
   for (const from of ['main', 'client']) checkLosses(history, from, failedLives);
-  same(9, 'the list of crashes', history.crashes.toSorted(), faults.map(({ instance }) => `worker#${instance}`).sort());
+  same(
+    'Faults',
+    'the list of crashes',
+    history.crashes.toSorted(),
+    faults.map(({ instance }) => `worker#${instance}`).sort(),
+  );
   if (history.hasResized || history.hasRestarted) return;
   const begun = history.stories.filter(({ starts }) => starts > 0);
   const survivors = begun.filter(({ life }) => !failedLives.has(life));
   const count = (field: 'life' | 'instance'): number => new Set(survivors.map((story) => story[field])).size;
-  holds(9, count('life') === count('instance'), 'an instance restarted without a fault');
+  holds('Faults', count('life') === count('instance'), 'an instance restarted without a fault');
 }

@@ -1,5 +1,5 @@
-/** Rules 3 and 5 to 9 for a pool, while it crashes, restarts and changes its size. */
-import fc from 'fast-check';
+/** The rules of delivery for a pool, while it crashes, restarts and changes its size. */
+import * as fc from '#runtime/testing/fast-check.ts';
 import { LONG_TIMEOUTS, listen, type Mode, QUIET, supervise } from '../library.ts';
 import { eventually, forAll, same } from '../rules.ts';
 import { STYLES } from '../styles.ts';
@@ -52,8 +52,8 @@ async function run(mode: Mode, { size, parallel, steps, stallMs = LONG_TIMEOUTS.
   const config = { cells: ledger.cells, parallel };
   const system = await supervise(
     [
-      { protocol: worker, ...sourceOf(workerActor, './worker.js'), pool: { size }, config, ...limits },
-      { protocol: client, ...sourceOf(clientActor, './client.js'), ...LONG_TIMEOUTS },
+      { protocol: worker, ...sourceOf(workerActor, './worker.ts'), pool: { size }, config, ...limits },
+      { protocol: client, ...sourceOf(clientActor, './client.ts'), ...LONG_TIMEOUTS },
     ],
     {
       ...QUIET,
@@ -75,7 +75,7 @@ async function run(mode: Mode, { size, parallel, steps, stallMs = LONG_TIMEOUTS.
     const { from } = step;
     const jobs = step.jobs.map((job) => ({ ...job, id: count++ }));
     const outcomes = await (from === 'main'
-      ? sendJobs(system.peer(worker), jobs)
+      ? sendJobs(system.peer(worker), jobs, events)
       : system.peer(client).ask('send', jobs));
     return jobs.map((job, at) => ({ ...job, from, outcome: outcomes[at]! }));
   }
@@ -84,12 +84,12 @@ async function run(mode: Mode, { size, parallel, steps, stallMs = LONG_TIMEOUTS.
   try {
     for (const [index, step] of steps.entries()) {
       pending.push(perform(step));
-      if (step.waits) await eventually(7, `the end of step ${index}`, pending[index]!);
+      if (step.waits) await eventually('Losses', `the end of step ${index}`, pending[index]!);
     }
   } finally {
-    await eventually(6, 'the end of system.stop()', system.stop());
+    await eventually('Stops', 'the end of system.stop()', system.stop());
   }
-  const sent = (await eventually(7, 'the end of every call', Promise.all(pending))).flat();
+  const sent = (await eventually('Losses', 'the end of every call', Promise.all(pending))).flat();
   const stories = sent.map((job) => ({ ...job, ...ledger.read(job.id), events: events.get(job.id) ?? 0 }));
   const [hasResized, hasRestarted] = [steps.some((step) => 'size' in step), steps.some((step) => 'restarts' in step)];
   return { stories, parallel, hasResized, hasRestarted, crashes, losses };
@@ -106,7 +106,7 @@ export async function checkPoolUnderFaults(): Promise<void> {
     const fault = id % 1_000 === 500 ? faults[Math.floor(id / 1_000) % faults.length]! : null;
     return { via: 'ask', key: id % 7 === 0 ? id % 50 : undefined, style: 'sync', fault, aborts: 'never' };
   });
-  // Each batch has one fault, and too few jobs to fill the main thread's mailbox with their events.
+  // Each batch has one fault.
   const steps = Array.from(
     { length: 10 },
     (_, at): Step => ({ from: 'main', jobs: jobs.slice(1_000 * at, 1_000 * (at + 1)), waits: true }),
@@ -115,7 +115,7 @@ export async function checkPoolUnderFaults(): Promise<void> {
   checkHistory(history);
   const failed = history.stories.filter(({ outcome }) => outcome !== 'replied');
   same(
-    7,
+    'Losses',
     'the list of failed jobs',
     failed.map(({ id }) => id),
     [...jobs.keys()].filter((id) => jobs[id]!.fault !== null),

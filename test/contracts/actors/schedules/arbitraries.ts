@@ -1,8 +1,9 @@
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import type { Mode } from '../library.ts';
 import { STYLES } from '../styles.ts';
 import {
   ACTORS,
+  canHang,
   FAULTS,
   type Fault,
   LANES,
@@ -15,7 +16,7 @@ import {
   VIAS,
 } from './schedule.ts';
 
-/** More than a sender may have outstanding in the normal lane. */
+/** More than fits into the shared memory of a link, or is sent before a sender should wait for room. */
 const FLOOD = 1_200;
 const MAX_HOPS = 3;
 
@@ -42,6 +43,14 @@ function sendsOf(from: Party, hops: number, traffic: Traffic): fc.Arbitrary<Send
   );
 }
 
+/** An actor that hangs is excused while a request of its own is pending. The waiter, or another that hangs, may never answer. */
+function mayDeadlock(waiter: Party, steps: readonly Step[]): boolean {
+  const isRisky = (from: Party, { to, via, sends }: Send): boolean =>
+    (via === 'ask' && canHang(from, steps) && (to === waiter || canHang(to, steps))) ||
+    sends.some((next) => isRisky(to, next));
+  return steps.some((step) => 'to' in step && isRisky('main', step));
+}
+
 /** Some schedules have no faults or no commands, because the contract then promises more. */
 export function schedules(mode: Mode, hasFloods: boolean): fc.Arbitrary<Schedule> {
   const count = fc.oneof(
@@ -64,10 +73,9 @@ export function schedules(mode: Mode, hasFloods: boolean): fc.Arbitrary<Schedule
         { weight: commandWeight, arbitrary: command },
       );
       return fc.record({
-        steps: fc.array(step, { minLength: 1, maxLength: 8 }),
+        steps: fc.array(step, { minLength: 1, maxLength: 8 }).filter((steps) => !mayDeadlock(waiter, steps)),
         parallel: fc.constantFrom(1, 4),
-        // An actor that waits for one that restarts with it takes its whole shutdownMs.
-        dependents: fc.subarray(ACTORS.filter((name) => waiter !== 'a' && name !== 'a' && name !== waiter)),
+        dependents: fc.subarray(ACTORS.filter((name) => name !== 'a')),
       });
     }),
   );
@@ -98,7 +106,7 @@ export const EXAMPLE_SCHEDULES: readonly Schedule[] = [
       sends: [to('c', { count: 20, sends: [to('b', { sends: [to('main', { via: 'broadcast' })] })] })],
     }),
   ],
-  // Too many events, without and with waiting for room.
+  // Many events, without and with waiting for room.
   [false, true].map((waits) => to('a', { ...AWAITED, sends: [to('b', { via: 'emit', count: FLOOD, waits })] })),
   // A crash with messages on both sides, and then a restart with a backlog.
   [

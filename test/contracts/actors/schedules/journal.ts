@@ -8,11 +8,19 @@ const KINDS = [
   'had room',
   'accepted',
   'refused',
+  // `tell` or `emit` returned false, so the loss must be reported.
+  'dropped',
   'replied',
   'wrong reply',
   ...REJECTIONS,
+  // What the error of a request says.
+  'had begun',
+  'had not begun',
+  'had no cause',
   // A receiver, about a message. One is `unsettled` if its promise resolved in the turn of a fault.
+  // One is `swallowed` if it began after a fault, before the thread ended.
   'started',
+  'swallowed',
   'finished',
   'unsettled',
   // An actor, about itself.
@@ -30,6 +38,7 @@ const WORDS = [undefined, ...KINDS, ...PARTIES, ...LANES, ...VIAS];
 const WORD_FIELDS = ['by', 'to', 'lane', 'via', 'kind'] as const;
 const WIDTH = 2 + WORD_FIELDS.length;
 const MAX_ENTRIES = 1_000_000;
+const BYTES = 4 * (1 + MAX_ENTRIES * WIDTH);
 
 export type Kind = (typeof KINDS)[number];
 
@@ -53,7 +62,8 @@ export class Journal {
   readonly buffer: SharedArrayBuffer;
   readonly #cells: Int32Array;
 
-  constructor(buffer = new SharedArrayBuffer(4 * (1 + MAX_ENTRIES * WIDTH))) {
+  /** Only the written pages of a growable buffer are resident. Shrinking a failure makes hundreds before a collection. */
+  constructor(buffer = new SharedArrayBuffer(BYTES, { maxByteLength: BYTES })) {
     this.buffer = buffer;
     this.#cells = new Int32Array(buffer);
   }

@@ -1,5 +1,7 @@
 /** One incarnation of an actor, or the main thread. It follows the schedule and writes the journal. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { type ActorContext, defineProtocol, listen, message, request, TIMEOUT_MS } from '../library.ts';
+import { holds } from '../rules.ts';
 import { inStyle } from '../styles.ts';
 import { type Entry, type Journal, type Kind, rejectionKind } from './journal.ts';
 import { ACTORS, type Fault, LANES, type Lane, PARTIES, type Party, type Send } from './schedule.ts';
@@ -28,6 +30,8 @@ export function protocolOf(party: Party): JobProtocol {
   return PROTOCOLS.find(({ name }) => name === party)!;
 }
 
+const current = new AsyncLocalStorage<number>();
+
 function forever(): Promise<never> {
   return new Promise(() => {});
 }
@@ -47,7 +51,7 @@ export class Participant {
   }
 
   note(kind: Kind, details: Partial<Entry> = {}): number {
-    if (this.#hasFailed) return -1;
+    if (this.#hasFailed && kind !== 'swallowed') return -1;
     return this.#journal.append({ kind, by: this.#name, incarnation: this.#context.incarnation, ...details });
   }
 
@@ -86,14 +90,24 @@ export class Participant {
         .ask(`ask_${lane}`, job)
         .then(
           ({ id }) => noteAll(id === ids[to] ? 'replied' : 'wrong reply'),
-          ({ code }) => noteAll(code === 'KERNEL_TRAP' && fault !== null ? 'ACTOR_RESTARTED' : rejectionKind(code)),
+          ({ code, data, cause }) => {
+            const isTrap = code === 'KERNEL_TRAP' && fault !== null;
+            noteAll(isTrap ? 'ACTOR_RESTARTED' : rejectionKind(code));
+            if (isTrap) return;
+            noteAll(data.has_begun === false ? 'had not begun' : 'had begun');
+            if (!(cause instanceof Error)) noteAll('had no cause');
+          },
         );
     }
-    const isAccepted =
-      via === 'tell'
-        ? this.#context.peer(protocolOf(to)).tell(`tell_${lane}`, job)
-        : this.#context.emit!(`${via === 'emit' ? to : 'all'}_${lane}`, job);
-    return noteAll(isAccepted === false ? 'refused' : 'accepted');
+    try {
+      const isAccepted =
+        via === 'tell'
+          ? this.#context.peer(protocolOf(to)).tell(`tell_${lane}`, job)
+          : this.#context.emit!(`${via === 'emit' ? to : 'all'}_${lane}`, job);
+      return noteAll(isAccepted ? 'accepted' : 'dropped');
+    } catch (error) {
+      return noteAll(rejectionKind((error as { code?: string }).code) === 'wrong reply' ? 'wrong reply' : 'refused');
+    }
   }
 
   /** The handler of every message, request and event. */
@@ -110,7 +124,9 @@ export class Participant {
       if (isPromise && this.#unsettled.push(id) === 1) setImmediate(() => this.#unsettled.splice(0));
       return { id };
     };
-    this.note('started', { id });
+    this.note(this.#hasFailed ? 'swallowed' : 'started', { id });
+    holds('Handlers', current.getStore() === undefined, `message ${id} sees the context of ${current.getStore()}`);
+    current.enterWith(id);
     return inStyle(job.style, () => {
       const sent = sends.map((send) => this.send(send));
       return waits ? Promise.all(sent).then(finish) : finish();

@@ -6,26 +6,25 @@ import { EXAMPLE_SCHEDULES, schedules } from './arbitraries.ts';
 import { Journal, rejectionKind } from './journal.ts';
 import { checkHistory, type History } from './model.ts';
 import { Participant, protocolOf } from './participant.ts';
-import { ACTORS, type Name, parallelOf, type Schedule, type Step } from './schedule.ts';
+import { ACTORS, canHang, parallelOf, type Schedule, type Step } from './schedule.ts';
 
 const HANDLER_TIMEOUT_MS = 50;
-
-function canHang(name: Name, steps: readonly Step[]): boolean {
-  return steps.some(
-    (step) => 'to' in step && ((step.to === name && step.fault === 'hang') || canHang(name, step.sends)),
-  );
-}
 
 async function run(mode: Mode, schedule: Schedule): Promise<History> {
   const journal = new Journal();
   const losses: History['losses'] = [];
   const crashes: History['crashes'] = [];
+  const abandoned: string[] = [];
+  const noteAbandoned = (error: { code?: string; data: { actors: string[] } }): void => {
+    if (error.code !== 'MESSAGES_ABANDONED') throw error;
+    abandoned.push(...error.data.actors);
+  };
   const main = new Participant('main', journal, { incarnation: 1, peer: (protocol) => system.peer(protocol) });
   const children = ACTORS.map((name) => ({
     protocol: protocolOf(name),
     ...(mode === 'one thread'
       ? { actor: actorNamed(name) }
-      : { module: import.meta.resolve(`./actor.js?name=${name}`) }),
+      : { module: import.meta.resolve(`./actor.ts?name=${name}`) }),
     config: { journal: journal.buffer, parallel: parallelOf(schedule, name, 'normal') },
     dependents: name === 'a' ? schedule.dependents : [],
     handlerTimeoutMs: canHang(name, schedule.steps) ? HANDLER_TIMEOUT_MS : undefined,
@@ -33,6 +32,8 @@ async function run(mode: Mode, schedule: Schedule): Promise<History> {
   }));
   const system: ActorSystem = await supervise(children, {
     ...QUIET,
+    // Keeps the backoff short.
+    restartPeriodMs: 1,
     on: main.listeners(),
     onCrash: ({ name, error }) => void crashes.push({ name, reason: error.message }),
     onLoss: (loss) => void losses.push(loss),
@@ -41,7 +42,7 @@ async function run(mode: Mode, schedule: Schedule): Promise<History> {
   async function perform(step: Step): Promise<void> {
     if ('to' in step) return main.send(step);
     const id = main.note(step.command, { to: step.actor });
-    const code = await outcomeOf(() => system[step.command](step.actor));
+    const code = await outcomeOf(() => system[step.command](step.actor).catch(noteAbandoned));
     main.note(code === undefined ? 'done' : rejectionKind(code), { id });
   }
 
@@ -49,16 +50,16 @@ async function run(mode: Mode, schedule: Schedule): Promise<History> {
   try {
     for (const [index, step] of schedule.steps.entries()) {
       pending.push(perform(step));
-      if (step.waits) await eventually('to' in step ? 8 : 6, `the end of step ${index}`, pending[index]!);
+      if (step.waits) await eventually('to' in step ? 'Room' : 'Stops', `the end of step ${index}`, pending[index]!);
     }
   } finally {
     main.note('system.stop');
-    await eventually(6, 'the end of system.stop()', system.stop());
+    await eventually('Stops', 'the end of system.stop()', system.stop().catch(noteAbandoned));
   }
   const lossesAtStop = [...losses];
-  await eventually(6, 'the end of every command', Promise.all(pending));
+  await eventually('Stops', 'the end of every command', Promise.all(pending));
   await nextTurn();
-  return { schedule, entries: journal.read(), losses: lossesAtStop, crashes };
+  return { schedule, entries: journal.read(), losses: lossesAtStop, abandoned, crashes };
 }
 
 export function checkSchedules(mode: Mode, runs: number, isThorough: boolean): Promise<void> {

@@ -44,3 +44,9 @@ export interface Schedule {
 export function parallelOf(schedule: Schedule, party: Party, lane: Lane): number {
   return party === 'b' && lane === 'normal' ? schedule.parallel : 1;
 }
+
+export function canHang(name: Party, steps: readonly Step[]): boolean {
+  return steps.some(
+    (step) => 'to' in step && ((step.to === name && step.fault === 'hang') || canHang(name, step.sends)),
+  );
+}

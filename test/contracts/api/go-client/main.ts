@@ -7,7 +7,6 @@ import { dereference } from '#actors/pocket/rpc/testing/dereference.ts';
 import { toPascalCase } from '#api/routes/route.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { openapiReference } from '#scripts/docs/openapi.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { installPython } from '#test/support/python.ts';
 import { fromLaterRelease } from '../later-release.ts';
@@ -17,10 +16,9 @@ const FIND_JAR = "import importlib.resources as r; print(r.files('openapi_genera
 const ONLY_CODE = 'apiTests=false,modelTests=false,apiDocs=false,modelDocs=false';
 
 const cwd = temporaryDirectory();
-const run = (program: string, ...parameters: string[]) =>
-  execFileSync(program, parameters, { cwd, env: withExtraCertificates(), stdio: 'inherit' });
+const run = (program: string, ...parameters: string[]) => execFileSync(program, parameters, { cwd, stdio: 'inherit' });
 
-const text = await openapiReference(join(ROOT, 'dist'));
+const text = await openapiReference(ROOT);
 const { paths } = dereference(JSON.parse(text) as Document);
 const operations = Object.values(paths).flatMap((methods) => Object.values(methods));
 const cases = operations.flatMap(({ operationId, responses }) => {

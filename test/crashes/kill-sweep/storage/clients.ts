@@ -14,7 +14,7 @@ const TRANSFERS = 10;
 const PAUSE_MS = 50;
 
 const resultsSchema = z.object({ results: z.array(z.object({ code: z.int() })) });
-const balanceSchema = z.object({ balance: z.int() });
+const balanceSchema = z.object({ balance: z.string().transform(Number) });
 
 /** Transfers of 1 uPOKT to a new account. Its balance counts the committed ones, even after their blocks are pruned. */
 interface Batch {

@@ -52,8 +52,7 @@ export function hookStatements(): void {
     const [chunk] = parameters;
     const act = (): unknown => (write as Any).apply(this, parameters as never[]);
     if (!Buffer.isBuffer(chunk)) return act();
-    if (!readers.has(this)) readers.set(this, new StatementReader());
-    const target = readers.get(this)!.read(chunk);
+    const target = readers.getOrInsertComputed(this, () => new StatementReader()).read(chunk);
     if (target === null) return act();
     return pass(target, 'socketWrite', act, (part) => write.call(this, chunk.subarray(0, chunk.length * part)));
   }

@@ -1,4 +1,4 @@
-/** `npm run test:e2e -- ibc -- [PART…] [--ibc-go-8] [--released CHECKOUT] [--packets 300] [--seed 1] [--seeds 1]`. See ../README.md. */
+/** `npm run test:e2e -- ibc -- [PART…] [--ibc-go-10] [--released CHECKOUT] [--packets 300] [--seed 1] [--seeds 1]`. See ../README.md. */
 
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
@@ -29,7 +29,7 @@ import { startWorld, type World } from './world.ts';
 const { positionals, values: flags } = parseArgs({
   allowPositionals: true,
   options: {
-    'ibc-go-8': { type: 'boolean', default: false },
+    'ibc-go-10': { type: 'boolean', default: false },
     released: { type: 'string' },
     packets: { type: 'string', default: '300' },
     seed: { type: 'string', default: '1' },
@@ -56,7 +56,7 @@ const PARTS: Record<string, (world: World) => Promise<void>> = {
   'third-chain': testThirdChain,
   recovery: testRecovery,
   'relayer-manual': ({ network }) =>
-    step('follow docs/ibc/relayer.md', () => testRelayerManual(network, buildProgram('chain10'))),
+    step('follow docs/ibc/relayer.md', () => testRelayerManual(network, buildProgram('chain11'))),
   checks: testChecks,
   'recovery-manual': (world) => testRecoveryManual(world, shortLived),
   faults: (world) => testFaults(world, seeds),
@@ -67,7 +67,7 @@ const PARTS: Record<string, (world: World) => Promise<void>> = {
 const chosen = chooseParts(['proofs', ...Object.keys(PARTS)], positionals);
 /** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 is honest. */
 const validators = chosen.includes('validator-change') || chosen.includes('false-checkpoints') ? 3 : 1;
-const hasIbcGo8 = flags['ibc-go-8'] || chosen.includes('third-chain');
+const hasIbcGo10 = flags['ibc-go-10'] || chosen.includes('third-chain');
 
 const failed: string[] = [];
 /** A failure does not stop the other parts. */
@@ -84,7 +84,7 @@ await runScenario('ibc', async (scenario) => {
 
   const parts = Object.entries(PARTS).filter(([name]) => chosen.includes(name));
   if (parts.length > 0) {
-    const world = await startWorld(scenario, validators, hasIbcGo8 ? [10, 8] : [10], released);
+    const world = await startWorld(scenario, validators, hasIbcGo10 ? [11, 10] : [11], released);
     if (released) await testUpgrade(world);
     if (chosen.includes('recovery-manual')) shortLived = await prepareRecoveryManual(world);
     for (const [name, run] of parts) await attempt(name, () => run(world));

@@ -11,12 +11,12 @@ import { Network } from './network.ts';
 import { buildProgram } from './programs.ts';
 import { cosmosUser, potorooUser } from './users.ts';
 
-/** The lowest gas price of the chain with ibc-go 10. */
+/** The lowest gas price of the chain with ibc-go 11. */
 export const GAS_PRICE = '0.05stake';
-/** By the major version of ibc-go. Like Potoroo, the chain with version 10 makes blocks only for transactions. */
+/** By the major version of ibc-go. Like Potoroo, the chain with version 11 makes blocks only for transactions. */
 const CHAIN_FLAGS = {
-  10: ['--idle', '--block', '100ms', '--min-gas-price', GAS_PRICE],
-  8: [],
+  11: ['--idle', '--block', '100ms', '--min-gas-price', GAS_PRICE],
+  10: [],
 };
 
 type Version = keyof typeof CHAIN_FLAGS;
@@ -33,7 +33,7 @@ export interface Pair {
 
 export interface World extends ScenarioContext {
   readonly network: Network;
-  /** The first has ibc-go 10. */
+  /** The first has ibc-go 11. */
   readonly pairs: readonly Pair[];
   /** The relayer's key on Cosmos chains, and its address. */
   readonly keyFile: string;

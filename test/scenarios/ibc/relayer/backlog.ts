@@ -43,7 +43,7 @@ export async function testBacklog(world: World, packets: number): Promise<void> 
   assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
   const { network, keyFile, relayerAddress, openLink, defer } = world;
   // The shared chain cannot change its validators, because its staking module would keep it from being idle.
-  const peer = await startCosmosPeer(buildProgram('chain10'), 'public-1', [relayerAddress], CHAIN_FLAGS);
+  const peer = await startCosmosPeer(buildProgram('chain11'), 'public-1', [relayerAddress], CHAIN_FLAGS);
   defer(peer.stop);
   const proxies = [
     await FaultyProxy.start(network.url, potorooDialect()),

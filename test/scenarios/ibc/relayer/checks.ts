@@ -30,7 +30,7 @@ const NO_INDEX = answering('tx_search', {
 
 /** What is wrong with the node or the settings, and the fix that the refusal must name. */
 const FAULTS: readonly (readonly [Alter, object, RegExp])[] = [
-  [replacing(/"version":"0\.38[^"]*"/, '"version":"0.34.27"'), {}, /version: .*Use one with 0\.37/],
+  [replacing(/"version":"0\.\d+\.[^"]*"/, '"version":"0.34.27"'), {}, /version: .*Use one with 0\.37/],
   [NO_INDEX, {}, /index: .*indexer = "kv"/],
   [answering('"prove":true', NO_MODULE), {}, /proofs: .*pruning-keep-recent/],
   [answering('ibc.applications.transfer', NO_MODULE), {}, /modules: .*module transfer/],

@@ -44,7 +44,7 @@ export async function testRecoveryManual({ network, pairs }: World, there: Leg):
       'validator_unstaking_blocks',
       UNSTAKING_BLOCKS,
       '--allow',
-      'PARAM_RISK',
+      `PARAM_RISK:ibc-clients-expire:validator_unstaking_blocks=${UNSTAKING_BLOCKS}`,
     );
     await expireClient(there.to);
     assert.match(await follow(there, 'Find the client'), new RegExp(`--like ${there.to.client.id}\\b`));

@@ -7,7 +7,7 @@ import { checkpointerPhase, follow, readCheckpoint, untilStored } from './checkp
 /** Turns IBC on with the commands of the manual, and returns the first height that has a checkpoint. */
 export async function activateAsDocumented(network: TestNetwork): Promise<number> {
   assert.equal(await checkpointerPhase(network, 1), undefined);
-  await assert.rejects(readCheckpoint(network, 1, 0), /CHECKPOINT_NOT_FOUND|no complete checkpoint/);
+  await assert.rejects(readCheckpoint(network, 1), /CHECKPOINT_NOT_FOUND|no complete checkpoint/);
   const commands = codeBlocks('docs/ibc/transfer.md', 'sh').get('Turn IBC on in a running network')!;
   const first = await switchFeature(network, commands.replaceAll('localnet', '.'));
   await untilStored(network, network.numbers, first, await network.advanceTo(first + 10));
@@ -21,7 +21,7 @@ export async function turnOffAndOn(network: TestNetwork): Promise<void> {
     switchFeature(network, `potoroo governance feature ./owner.json ibc ${state} next --dir . --wait`);
   const end = await turn('off');
   await network.until('the checkpointer has stopped', async () => (await checkpointerPhase(network, 1)) === undefined);
-  assert.ok((await readCheckpoint(network, 1, 0)).header!.height < end);
+  assert.ok((await readCheckpoint(network, 1)).header!.height < end);
   await potorooOrThrow('db', 'check', '--home', network.home(1).home);
   await untilStored(network, network.numbers, await turn('on'));
 }

@@ -12,7 +12,8 @@ export async function checkpointerPhase(network: TestNetwork, node: number): Pro
   return actors.find(({ name }) => name === 'checkpointer')?.phase;
 }
 
-export async function readCheckpoint(network: TestNetwork, node: number, height: number) {
+/** @param height default: the newest */
+export async function readCheckpoint(network: TestNetwork, node: number, height?: number) {
   const answer = (await network.client(node).postJson('/v1/ibc/checkpoint', { height })) as { signed_header: string };
   return fromBinary(SignedHeaderSchema, fromHex(answer.signed_header));
 }

@@ -118,7 +118,7 @@ async function gossipFalseVote(network: TestNetwork): Promise<void> {
     const { checkpoints } = peer.network;
     checkpoints.follow(true);
     await network.until('the peer follows the votes', () => checkpoints.peers.length > 0);
-    const [vote] = votesOfCommit((await readCheckpoint(network, 1, 0)).commit!);
+    const [vote] = votesOfCommit((await readCheckpoint(network, 1)).commit!);
     const lie = encodeCheckpointVote(
       testVote(offender, { ...vote!, headerHash: new Uint8Array(32) }, genesis.networkId),
     );

@@ -120,7 +120,8 @@ async function prepare(users: UsersBySide): Promise<Parties> {
 }
 
 async function limitState({ b, owner }: Parties, value: string): Promise<void> {
-  await b.send(owner, messages.changeParameter({ signer: owner.address, name: 'max_state_bytes', value }));
+  const change = messages.changeParameter({ signer: owner.address, name: 'max_state_bytes', value });
+  await b.send(owner, change, { allow: [`PARAM_RISK:max_state_bytes=${value}`] });
 }
 
 /** Each customer deposits, and the exchange pays for the growth of the state by a withdrawal to a new account. */
@@ -136,7 +137,7 @@ async function deposit({ a, b, customer, foreigner, group }: Parties, round: num
   await Promise.all([
     b.send(customer, messages.batch({ signer, messages: [half, half] }), { memo: '2' }),
     b.send(customer, messages.propose({ signer, message: pay(DEPOSITS[3], group) }), { memo: '3' }),
-    b.send(EXCHANGE, messages.send({ from: to, to: `e${round}`.repeat(20), amount: 9n })),
+    b.send(EXCHANGE, messages.send({ from: to, to: new Uint8Array(20).fill(0xe0 + round), amount: 9n })),
   ]);
   await until(
     'the IBC deposit',

@@ -140,7 +140,8 @@ async function restart(pair: Pair, isSplit: boolean): Promise<void> {
   const VALIDATORS = remaining.map(({ address }) => address).join();
   const exportState = `${MANUAL.get('Export the state')!.trim()} ${isSplit ? '--split' : ''}`;
   // With blocks this fast, the unstaking period is too short for IBC.
-  const commands = [exportState, `${MANUAL.get('Move to the new chain')!.trim()} --allow PARAM_RISK`];
+  const relaunch = MANUAL.get('Move to the new chain')!.trim();
+  const commands = [exportState, `refusal=$(${relaunch} 2>&1) || ${relaunch} \${refusal##*If you mean it, add }`];
   const files = await Promise.all(
     remaining.map(async (old) => {
       const machine = join(pair.directory, `machine-${old.number}`);

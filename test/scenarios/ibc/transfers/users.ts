@@ -44,8 +44,8 @@ export class Users {
   async fund(): Promise<void> {
     const owner = signerFromKey((await loadKey(this.network.layout.ownerKey)).seed);
     const client = new Client(this.network.node(1).rpc_url);
-    const pay = (to: string) => client.send(owner, messages.send({ from: owner.address, to, amount: FUNDS_UPOKT }));
-    await Promise.all(this.accounts.map(({ address }) => pay(toHex(address))));
+    const pay = (to: Uint8Array) => client.send(owner, messages.send({ from: owner.address, to, amount: FUNDS_UPOKT }));
+    await Promise.all(this.accounts.map(({ address }) => pay(address)));
     await this.network.reaches(await this.network.height(1));
   }
 

@@ -11,7 +11,7 @@ import type { Command } from './process-group.ts';
 
 /** Turns a container's specification into a local command, with directories in place of its volumes. */
 
-const PRELOAD = new URL('./pod-network.js', import.meta.url).href;
+const PRELOAD = new URL('./pod-network.ts', import.meta.url).href;
 
 export interface NodeContext {
   readonly api: KubernetesApi;

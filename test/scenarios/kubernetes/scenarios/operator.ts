@@ -6,13 +6,13 @@ import { parse } from 'yaml';
 import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '#chain/encoding/address-text.ts';
 import { Client } from '#sdk/client.ts';
 import { outputOf, pauseBetweenPolls, potorooOrThrow, until } from '#test/support/command.ts';
-import { withExtraCertificates } from '#test/support/environment.ts';
 import { codeBlocks, ROOT, readPage } from '#test/support/pages.ts';
 import { step } from '#test/support/step.ts';
 import { type Cluster, RPC_PORT } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
 import { CHART, valuesOption } from './chart-values.ts';
 import { annotateMaintenance } from './maintenance.ts';
+import { checkOutage } from './operator-outage.ts';
 import { checkInvalidResources } from './operator-resources.ts';
 
 const NAMESPACE = 'operated';
@@ -38,6 +38,7 @@ interface Network {
 
 export async function operatorScenario(cluster: Cluster, isLong: boolean): Promise<void> {
   await step('build the operator', build);
+  await step('it logs why it cannot reach an API server', checkOutage);
   await cluster.createNamespace(NAMESPACE);
   await step('install it, with no rights beyond its namespace', () => install(cluster));
   await step('bad resources are rejected with the field and the fix', () => checkInvalidResources(cluster, NAMESPACE));
@@ -88,7 +89,7 @@ async function runLong(cluster: Cluster): Promise<void> {
 
 async function build(): Promise<void> {
   const cwd = join(ROOT, 'operator');
-  const npm = (...args: string[]) => outputOf(['npm', ...args], { cwd, env: withExtraCertificates() });
+  const npm = (...args: string[]) => outputOf(['npm', ...args], { cwd });
   if (!existsSync(join(cwd, 'node_modules'))) await npm('ci', '--no-audit', '--no-fund');
   await npm('run', 'build');
 }

@@ -41,6 +41,8 @@ export class ExtendedNode {
     const list = amounts.map((amount) => messages.send({ from: signer.address, to, amount }));
     if (isFailing) list.push(messages.undelegateStake({ signer: signer.address, validator: to, amount: 'all' }));
     const message = list.length === 1 ? list[0]! : messages.batch({ signer: signer.address, messages: list });
-    return this.#client.submit(await this.#client.sign(signer, message, { memo: 'customer' }));
+    return this.#client.submit(
+      await this.#client.sign(signer, message, { memo: 'customer', allow: ['ADDRESS_UNKNOWN', 'TX_REFUSED'] }),
+    );
   }
 }

@@ -143,7 +143,7 @@ export class Cheaters {
 
   async #isClaimed(session: bigint, { hex }: TestKey): Promise<void> {
     await this.#network.advanceUntil(`the claim of ${hex} on session ${session}`, async () =>
-      (await this.#chain.claims([hex], 0n)).find((one) => one.session_height === Number(session)),
+      (await this.#chain.claims([hex], await this.#api.height())).find((one) => one.session_height === Number(session)),
     );
   }
 

@@ -1,4 +1,4 @@
-/** The directory that the last release made starts as it is. The later steps of the group go on with it. */
+/** The directory that release 1.0.0 made starts as it is. The later steps of the group go on with it. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ export async function checkReleasedDirectory(
   { nodeUrl, port, start }: LocalGateway,
   { release }: { release: string | undefined },
 ): Promise<void> {
-  assert.ok(release, 'This part needs --release, a built checkout of the last release.');
+  assert.ok(release, 'This part needs --release, a built checkout of release 1.0.0.');
   const directory = join(fixture.directory, 'local-gateway');
   const home = homeLayout(join(directory, 'node-1'));
   rmSync(directory, { recursive: true, force: true });

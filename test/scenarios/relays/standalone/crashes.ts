@@ -58,7 +58,7 @@ async function audit(books: readonly Accounting[], answered: ReadonlySet<string>
     console.log(`${relays} relays in ${earnings.sessions.length} claims, ${proved} of them proved: ${paid} uPOKT`);
     all.push(...faults);
   }
-  const missing = [...answered].filter((hash) => !claimed.has(hash)).length;
+  const missing = answered.difference(claimed).size;
   return missing === 0 ? all : [...all, `${missing} relays were answered and are in no claim`];
 }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { suggestedOptions } from '#cli/testing/allowances.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
 import { loadKey } from '#keys/keystore.ts';
@@ -100,9 +101,12 @@ function startService({ name, server }: Founder, context: ScenarioContext): Runn
 
 async function build(founders: readonly Founder[]): Promise<string> {
   const hashes = new Set<string>();
+  let options: string | undefined;
   for (const { name, server, output: outputAddress, validator } of founders) {
     server.write('network.yaml', networkFile().replace('14 days', '3 seconds'));
-    const output = await server.paste(`${blockOf(BUILD).trim()} --allow PARAM_RISK`);
+    // The first founder's options work for all.
+    options ??= suggestedOptions(await server.paste(`${blockOf(BUILD).trim()} 2>&1 || true`));
+    const output = await server.paste(`${blockOf(BUILD).trim()} ${options}`);
     assert.deepEqual(output.match(/(?<=(?:warning|allowed \w+): )\S+/g), [
       'validator_max_evidence_age_in_blocks',
       'validator_unstaking_blocks',

@@ -12,6 +12,7 @@ import { RELEASE, SUFFIX } from '../build.ts';
 import { bootMachine, findMissing, type Shell } from './machine.ts';
 
 const DEPLOY = codeBlocks('docs/operate/deploy.md', 'sh');
+const SIGNER_GUIDE = codeBlocks('docs/operate/signer.md', 'sh');
 const NODE = '/var/lib/potoroo/node';
 const SIGNER = '/var/lib/potoroo/signer';
 const PASSWORD = '/etc/potoroo/validator.password';
@@ -48,6 +49,7 @@ function awaitLine(shell: Shell, unit: string, pattern: string, options = ''): P
 
 /** The machine has no network to join, so its node is the only validator of its own. */
 async function checkNode(shell: Shell): Promise<void> {
+  const confirmUnused = SIGNER_GUIDE.get('A key without a record')!.replace('potoroo', AS_NODE);
   const [start, inspect] = DEPLOY.get('systemd')!
     .replaceAll(/potoroo-[\d.]+-linux-x64/g, `potoroo-${SUFFIX}`)
     .replace(/--join \S+ --announce \S+/, `--genesis ${NODE}/keys/genesis`)
@@ -57,6 +59,7 @@ async function checkNode(shell: Shell): Promise<void> {
       install -o potoroo -m 600 servicer/keys/validator.json ${NODE}/keys
       install -o potoroo servicer/genesis.json ${NODE}/keys/genesis\n$&`,
     )
+    .replace('sudo systemctl enable', (enable) => `${confirmUnused}\n${enable}`)
     .split(/(?<=enable --now potoroo\n)/);
   await shell(start!);
   await awaitLine(shell, 'potoroo', 'block committed');
@@ -81,23 +84,21 @@ async function checkEncryptedKey(shell: Shell): Promise<void> {
     ${useCredential('potoroo', NODE)}
     systemctl start potoroo`);
   await awaitLine(shell, 'potoroo', 'block committed');
-  await shell('systemctl stop potoroo');
 }
 
 async function checkSigner(shell: Shell): Promise<void> {
-  await shell(`potoroo signer export --home ${NODE} --out record.json
-    cp ${NODE}/{config,genesis}.json . && mv ${NODE}/keys/validator.json .`);
-  const recipe = codeBlocks('docs/operate/signer.md', 'sh').get('Running a remote signer')!;
-  await shell(
-    recipe
-      .replace('10.0.0.2', '127.0.0.1')
-      .replace('signer import', '$& --yes')
-      .replace('sudo systemctl enable', (enable) => `${useCredential('potoroo-signer', SIGNER)}\n${enable}`),
-  );
-  const remote = (await awaitLine(shell, 'potoroo-signer', '^/ip4/')).trim();
-  await shell(`${editConfig(NODE, `config.signer = { remote: "${remote}" }`)}
-    sed -i "s/12D3.*/$(${AS_NODE} signer status --field peer_id)/" /etc/potoroo/signer.env
-    systemctl restart potoroo-signer potoroo`);
+  const nodeId = await shell(SIGNER_GUIDE.get("Print the node's peer ID")!.replace('potoroo', AS_NODE));
+  const prepared = await shell(`NODE_ID=${nodeId.trim()}
+    cp ${NODE}/{config.json,genesis.json,keys/validator.json} .
+    ${SIGNER_GUIDE.get('Prepare the signer')!.replace('10.0.0.2', '127.0.0.1')}`);
+  const remote = `/ip4/127.0.0.1/tcp/26659/p2p/${prepared.trim().split('\n').at(-1)}`;
+  await shell(`${useCredential('potoroo-signer', SIGNER)}
+    systemctl stop potoroo
+    potoroo signer export --home ${NODE} --out record.json
+    ${SIGNER_GUIDE.get('Switch to the signer')!.replace('signer import', '$& --yes')}
+    ${editConfig(NODE, `config.signer = { remote: "${remote}" }`)}
+    rm ${NODE}/keys/validator.json
+    systemctl start potoroo`);
   await awaitLine(shell, 'potoroo', 'block committed');
   assert.match(await shell(`! sudo -u potoroo ls ${SIGNER}`), /Permission denied/);
   assert.equal(await shell('find /var/lib/potoroo/{node,signer} -user root'), '');

@@ -66,8 +66,7 @@ export class Coalition {
     const { height, round, step, blockHash } = vote;
     if (vote.type !== MESSAGE_VOTE || !blockHash) return null;
     const key = `${height}/${round}/${step} ${toHex(blockHash)}`;
-    const votes = this.#votes.get(key) ?? this.#own(vote);
-    this.#votes.set(key, votes);
+    const votes = this.#votes.getOrInsertComputed(key, () => this.#own(vote));
     const wasQuorum = isQuorumOf(validators, votes);
     if (wasQuorum || votes.some(({ address }) => equalBytes(address, vote.address))) return null;
     votes.push({ address: vote.address, signature: vote.signature });

@@ -62,9 +62,7 @@ const NETWORKS = new Map<number, Named>();
 
 /** A network's validators, and the seeds of their keys by address. */
 export function keysOf(count: number): Named {
-  const named = NETWORKS.get(count) ?? derive(count);
-  NETWORKS.set(count, named);
-  return named;
+  return NETWORKS.getOrInsertComputed(count, () => derive(count));
 }
 
 function derive(count: number): Named {

@@ -25,7 +25,7 @@ export function runJoin(seed: number, trace: Trace) {
   const hasJoined = world.run(JOIN_MS, () => world.height === chain.height);
   if (world.wrong.length > 0) throw new Violation('agreement', `a new node ${world.wrong.join(', ')}`);
   checkRecovery(hasJoined, `a new node is at height ${world.height} of ${chain.height} after ${JOIN_MS} ms`);
-  if ([...world.accused].some((address) => !wrongPeers.has(address))) {
+  if (!world.accused.isSubsetOf(wrongPeers)) {
     throw new Violation('accusation', 'a new node accuses a peer that was only late');
   }
   world.distort = null;

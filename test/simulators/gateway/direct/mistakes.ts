@@ -20,6 +20,6 @@ export const MISTAKES: Readonly<Record<DialectName, readonly Call[]>> = {
     callOf('eth_getBlockByNumbr', 'latest', false),
   ],
   solana: [callOf('getBlock', 'latest'), callOf('getSlott')],
-  cometbft: [callOf('block', '-1'), callOf('statuss')],
+  cometbft: [callOf('block', '-1'), callOf('unsubscribe_all')],
   unknown: [],
 };

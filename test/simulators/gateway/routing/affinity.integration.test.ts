@@ -170,9 +170,13 @@ test(
     net.script = ({ backend, method }) => {
       if (backend === own && method === 'getSupply')
         return { failure: { reason: 'RELAY_REQUEST_FORBIDDEN', mayBeDone: false } };
-      return (method === 'unheard_of' || (backend === own && method === 'sendBundle')) && { error: { code: -32_601 } };
+      return (
+        (method === 'starknet_unheardOf' || (backend === own && method === 'sendBundle')) && {
+          error: { code: -32_601 },
+        }
+      );
     };
-    for (const method of ['getSupply', 'unheard_of', 'unheard_of', 'sendBundle']) {
+    for (const method of ['getSupply', 'starknet_unheardOf', 'starknet_unheardOf', 'sendBundle']) {
       await net.ask('a', method);
       assert.equal(await net.ask('a'), own, method);
     }

@@ -100,7 +100,7 @@ test(
     net.script = () => ({ result: '0x100' });
     const read = async (method: string, ...params: unknown[]) =>
       (await net.send('a', method, params)).header('relay-guarantees');
-    for (const method of ['eth_callMany', 'eth_gasPrice', 'unheard_of', 'getSlot', '/status'])
+    for (const method of ['eth_callMany', 'eth_gasPrice', 'starknet_unheardOf', 'getSlot', '/status'])
       assert.equal(await read(method), 'none');
     for (const tag of ['latest', 'pending']) assert.equal(await read('eth_getStorageValues', {}, tag), undefined);
     const batch = JSON.stringify(['eth_chainId', 'txpool_status'].map((method, id) => ({ id, method })));

@@ -74,7 +74,11 @@ export class Gateway {
     this.shown = new Shown(world.facts, cache_tip_ms);
     this.hasFallback = Boolean(fallback_url);
     const clock = this.#stoppable(world.clock);
-    const accounts = new Accounts({ settings, ledger: new UsageLedger('2030-01-01', []), onAnswered: () => undefined });
+    const accounts = new Accounts({
+      settings,
+      ledger: new UsageLedger('2030-01-01', () => []),
+      onAnswered: () => undefined,
+    });
     const transport = new Transport(world, clock, this.name, accounts.own(APPLICATION));
     const common = {
       settings,
@@ -199,6 +203,7 @@ function drawConfig(world: Network, random: RandomSource, given: object): Gatewa
   const service = {
     ...(!isBilled(scenario.profile) && drawn),
     read_methods: isEthereum || scenario.chain === 'unknown' ? [dialect.read, dialect.readAt] : [],
+    ...(scenario.chain === 'unknown' && { allowed_methods: ['*', '/*', dialect.write, dialect.height] }),
     ...given,
   };
   world.trace?.(`a gateway starts with ${JSON.stringify(service)}`);

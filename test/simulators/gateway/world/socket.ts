@@ -9,7 +9,8 @@ import type { Environment } from './environment.ts';
 /** Stands in for `BackendSocket`: a WebSocket to a backend, which sends events as geth does. */
 export class ModelSocket {
   readonly headers = [];
-  readonly closed: Promise<SocketEnd>;
+  readonly #closure = Promise.withResolvers<SocketEnd>();
+  readonly closed = this.#closure.promise;
   readonly #world: Environment;
   readonly #clock: Clock;
   readonly #name: string | undefined;
@@ -19,7 +20,6 @@ export class ModelSocket {
   /** Events may be much faster than responses, and then overtake them. */
   readonly #speed: number;
   #listener: ((message: SocketMessage) => void) | undefined;
-  #resolveClosed = (_end: SocketEnd): void => undefined;
   /** The last head whose events were sent. */
   #head: Block;
   /** When the last message arrives. Messages keep their order. */
@@ -34,9 +34,6 @@ export class ModelSocket {
     this.#backend = backend;
     this.#speed = world.random('sockets').pick([10, 1]);
     this.#head = backend.sync();
-    this.closed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     world.chain.listeners.add(this.#onBlock);
     backend.listeners.add(this.#onFault);
   }
@@ -67,7 +64,7 @@ export class ModelSocket {
     this.#listener = undefined;
     this.#world.chain.listeners.delete(this.#onBlock);
     this.#backend.listeners.delete(this.#onFault);
-    this.#resolveClosed({ reason });
+    this.#closure.resolve({ reason });
   }
 
   readonly #onBlock = (): void => {

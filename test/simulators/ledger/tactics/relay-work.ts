@@ -29,8 +29,7 @@ export class RelayWork {
     for (const session of relays.state.sessions.values()) {
       const windows = sessionWindows(session, rules.relays!.offsets);
       if (!isWanted(windows)) continue;
-      const served = this.#served.get(session.height) ?? this.#serve(session.height, windows.end);
-      this.#served.set(session.height, served);
+      const served = this.#served.getOrInsertComputed(session.height, () => this.#serve(session.height, windows.end));
       return { served, windows, proofSeed: session.proofSeed };
     }
     return undefined;

@@ -27,7 +27,7 @@ const protocols = [
   txMonitor,
 ] as unknown as readonly MiniProtocol<Message>[];
 
-const VECTORS = new URL('../../../../../../test/contracts/vectors/byron-wire.json.gz', import.meta.url);
+const VECTORS = new URL('../../../../../test/contracts/vectors/byron-wire.json.gz', import.meta.url);
 const { messages } = JSON.parse(gunzipSync(readFileSync(VECTORS)).toString()) as {
   messages: { protocol: string; number: number; message: string; cbor: string; note: string }[];
 };

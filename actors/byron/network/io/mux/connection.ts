@@ -48,19 +48,14 @@ export class Connection {
   #cancelWrite: (() => void) | undefined;
   #cancelUnused: (() => void) | undefined;
   #reason: Error | undefined;
+  readonly #closure = Promise.withResolvers<Error>();
   /** Resolves with the reason when the connection closes. */
-  readonly closed: Promise<Error>;
-  readonly #settle: (reason: Error) => void;
+  readonly closed = this.#closure.promise;
 
   constructor(socket: Socket, clock: Clock, traffic: Traffic) {
     this.#socket = socket;
     this.#clock = clock;
     this.#traffic = traffic;
-    let settle: (reason: Error) => void = () => undefined;
-    this.closed = new Promise((resolve) => {
-      settle = resolve;
-    });
-    this.#settle = settle;
     socket.setNoDelay(true);
     socket.on('data', (piece: Uint8Array) => this.#read(piece));
     socket.on('drain', () => this.#drained());
@@ -116,7 +111,7 @@ export class Connection {
     this.#socket.destroy();
     for (const channel of this.#channels.values()) channel.end(this.#reason);
     this.#freeRoom();
-    this.#settle(this.#reason);
+    this.#closure.resolve(this.#reason);
   }
 
   /** Closes the connection after flushing. */

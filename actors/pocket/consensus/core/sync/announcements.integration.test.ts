@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { eventsOf } from '../../testing/events.ts';
 import { type Announcing, FollowingWorld } from '../../testing/following-world.ts';
@@ -146,10 +146,10 @@ describe('a full node whose peers announce blocks', () => {
     assert.deepEqual([joining.world.state.isValidator, joining.source], [true, -1]);
   });
 
-  it('follows any mix of peers if one is honest, and reports only those that lie', () => {
+  it('follows any mix of peers if one is honest, and reports only those that lie', async () => {
     const faults = fc.constantFrom<Announcing>('honest', 'silent', 'withholds', 'trickles', 'forges', 'guesses');
     const peers = fc.array(fc.tuple(faults, fc.integer({ min: 1, max: 700 })), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(peers, (others) => {
         const one = new FollowingWorld([150, ...others.map(([, delayMs]) => delayMs)]);
         for (const [index, [announcing]] of others.entries()) one.peers[index + 1]!.announcing = announcing;

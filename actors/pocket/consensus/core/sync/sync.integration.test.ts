@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { eventsOf } from '../../testing/events.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
@@ -164,10 +164,10 @@ describe('block sync', () => {
     assert.deepEqual([...one.badPeers()], []);
   });
 
-  it('completes with any mix of peers if one is honest, and reports only dishonest peers', () => {
+  it('completes with any mix of peers if one is honest, and reports only dishonest peers', async () => {
     const behaviours = fc.array(fc.constantFrom(...LIES, ...OTHERS), { maxLength: 6 });
     const changes = fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(behaviours, fc.nat(), changes, fc.boolean(), (mix, at, changesAt, isValidator) => {
         const chain = new Chain(70, changesAt);
         const index = at % (mix.length + 1);
@@ -360,8 +360,8 @@ describe('snapshot sync', () => {
     assert.deepEqual([one.restores, ...one.badPeers()], [1]);
   });
 
-  it('is verified by a header chain across validator set changes', () => {
-    fc.assert(
+  it('is verified by a header chain across validator set changes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 6 }), (changes) => {
         const one = world({ chain: new Chain(310, changes), ...options }).catchUp();
         assert.equal(one.restores, 1);
@@ -373,7 +373,7 @@ describe('snapshot sync', () => {
     );
   });
 
-  it('completes despite dishonest peers if one is honest', () => {
+  it('completes despite dishonest peers if one is honest', async () => {
     const kinds = [
       'forges snapshots',
       'forges rows',
@@ -386,7 +386,7 @@ describe('snapshot sync', () => {
       'away',
       'honest',
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...kinds), { maxLength: 5 }), fc.nat(), (mix, at) => {
         const index = at % (mix.length + 1);
         const peers = peersOf(...mix.slice(0, index), 'honest', ...mix.slice(index));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { RECENT_BLOCKS, RecentBlocks } from './recent-blocks.ts';
 import { MISS_CAUSES } from './timeline.ts';
 
-test('the summary covers the latest blocks, and gives each missed one a single cause', () => {
+test('the summary covers the latest blocks, and gives each missed one a single cause', async () => {
   const runs = fc.array(fc.tuple(fc.constantFrom(null, null, ...MISS_CAUSES), fc.integer({ min: 1, max: 400 })));
   const property = fc.property(runs, (all) => {
     const causes = all.flatMap(([cause, length]) => Array<typeof cause>(length).fill(cause));
@@ -25,5 +25,5 @@ test('the summary covers the latest blocks, and gives each missed one a single c
     assert.deepEqual(listed.sort(), latest.filter((cause) => cause !== null).sort());
     assert.ok(summary.causes.every(({ blocks }, index) => blocks >= (summary.causes[index + 1]?.blocks ?? 1)));
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });

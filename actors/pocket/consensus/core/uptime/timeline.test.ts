@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { type Activity, MAX_SPANS, MISS_CAUSES, type MissCause, Timeline } from './timeline.ts';
 
 const BLOCK_MS = 500;
@@ -29,7 +29,7 @@ const FAULTS: Record<MissCause, (normal: Activity, last: Activity) => Activity |
   standby: (normal, { votedHeight }) => ({ ...normal, votedHeight, isStandby: true }),
 };
 
-test('each block of a fault, and of the catch-up after it, has the cause of that fault', () => {
+test('each block of a fault, and of the catch-up after it, has the cause of that fault', async () => {
   const faults = fc.record({
     cause: fc.constantFrom(...MISS_CAUSES),
     blocks: fc.integer({ min: 2, max: 12 }),
@@ -61,7 +61,7 @@ test('each block of a fault, and of the catch-up after it, has the cause of that
       assert.equal(timeline.explain(BigInt(missed), timeOf(missed), timeOf(missed + 1)), cause, `block ${missed}`);
     }
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test('the blocks before the start, and until the node has caught up, are missed because it was down', () => {
@@ -73,7 +73,7 @@ test('the blocks before the start, and until the node has caught up, are missed 
     assert.equal(timeline.explain(BigInt(height), timeOf(height), timeOf(height + 1)), 'down');
 });
 
-test('whatever the node and its clock do, forgetting the past changes no later cause', () => {
+test('whatever the node and its clock do, forgetting the past changes no later cause', async () => {
   const [flag, height] = [fc.boolean(), fc.bigInt(0n, 4n)];
   const flags = { hasProposal: flag, isExecuting: flag, awaitsSigner: flag, isBehind: flag, isStandby: flag };
   const steps = fc.array(
@@ -90,7 +90,7 @@ test('whatever the node and its clock do, forgetting the past changes no later c
     timeline.forgetBefore(fromMs);
     assert.equal(timeline.explain(missed, fromMs, fromMs + lengthMs), cause);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('the timeline has a limit', () => {

@@ -1,16 +1,20 @@
+import type { BudgetPeriod } from '../../core/settings.ts';
 import { Meter } from './meter.ts';
-import { type AccountId, COUNTERS, keyOf, type UsageDay } from './usage.ts';
+import { type AccountId, COUNTERS, keyOf, periodOf, type UsageDay } from './usage.ts';
+
+/** Returns the stored days of a period, such as `2026-01` or `2026-01-30`. */
+type ReadPeriod = (name: string) => readonly UsageDay[];
+
+const PERIODS: readonly BudgetPeriod[] = ['day', 'month'];
 
 /** The meters of all accounts that were used in this month or in this run. */
 export class UsageLedger {
   readonly #meters = new Map<string, Meter>();
   #changed = new Set<Meter>();
-  #day: string;
+  #day = '';
 
-  /** @param stored the days of the current month */
-  constructor(day: string, stored: readonly UsageDay[]) {
-    this.#day = day;
-    for (const one of stored) for (const row of one.accounts) this.meter(row).restore(row, one.day === day);
+  constructor(day: string, read: ReadPeriod) {
+    this.moveTo(day, read);
   }
 
   get day(): string {
@@ -35,10 +39,19 @@ export class UsageLedger {
     return { version: 1, day: this.#day, accounts: rows.filter((row) => COUNTERS.some((name) => row[name] > 0)) };
   }
 
-  /** Starts a later day. A clock that is set back is ignored, or the earlier day's usage would be overwritten. */
-  advanceTo(day: string): void {
-    if (day <= this.#day) return;
-    for (const meter of this.#meters.values()) meter.beginDay(this.#day, day);
+  /**
+   * Follows the clock in either direction. After a wrong clock, the new day or month may have usage already, which
+   * goes on counting. If `read` throws, nothing changes.
+   */
+  moveTo(day: string, read: ReadPeriod): void {
+    if (day === this.#day) return;
+    const begun = PERIODS.filter((period) => periodOf(day, period) !== periodOf(this.#day, period));
+    const stored = read(periodOf(day, begun.at(-1)!));
+    for (const period of begun) {
+      for (const meter of this.#meters.values()) meter.begin(period);
+      const days = stored.filter((one) => periodOf(one.day, period) === periodOf(day, period));
+      for (const row of days.flatMap(({ accounts }) => accounts)) this.meter(row).restore(period, row);
+    }
     this.#day = day;
   }
 }

@@ -1,8 +1,10 @@
 import type { BudgetPeriod } from '../../core/settings.ts';
-import { type AccountId, emptyRow, periodOf, type UsageCounter, type UsageRow } from './usage.ts';
+import { type AccountId, emptyRow, type UsageCounter, type UsageRow } from './usage.ts';
 
 /** The compute units of one budget period. */
 interface Spending {
+  /** Tells apart the times that this run has begun the same period, as after a correction of the clock. */
+  readonly visit: number;
   /** By this gateway, including its earlier runs. */
   local: number;
   thisRun: number;
@@ -17,7 +19,7 @@ export class Meter {
   today: UsageRow;
   /** The units of the relays in flight. They count towards the budget, so that concurrent relays cannot exceed it. */
   reservedUnits = 0;
-  readonly spending: Record<BudgetPeriod, Spending> = { day: noSpending(), month: noSpending() };
+  readonly spending: Record<BudgetPeriod, Spending> = { day: noSpending(0), month: noSpending(0) };
   readonly #onChange: (meter: Meter) => void;
 
   constructor(id: AccountId, onChange: (meter: Meter) => void) {
@@ -42,23 +44,20 @@ export class Meter {
     return Math.max(local, thisRun + otherRuns);
   }
 
-  /** Takes over a stored row of the current month. */
-  restore(row: UsageRow, isToday: boolean): void {
-    this.spending.month.local += row.compute_units;
-    if (!isToday) return;
-    this.spending.day.local += row.compute_units;
-    this.today = { ...row };
+  /** Takes over a stored row of the period that has just begun. */
+  restore(period: BudgetPeriod, row: UsageRow): void {
+    this.spending[period].local += row.compute_units;
+    if (period === 'day') this.today = { ...row };
   }
 
-  beginDay(previous: string, day: string): void {
-    this.today = emptyRow(this.today, this.today.name);
-    this.spending.day = noSpending();
-    if (periodOf(previous, 'month') !== periodOf(day, 'month')) this.spending.month = noSpending();
+  begin(period: BudgetPeriod): void {
+    if (period === 'day') this.today = emptyRow(this.today, this.today.name);
+    this.spending[period] = noSpending(this.spending[period].visit + 1);
   }
 }
 
-function noSpending(): Spending {
-  return { local: 0, thisRun: 0, otherRuns: 0 };
+function noSpending(visit: number): Spending {
+  return { visit, local: 0, thisRun: 0, otherRuns: 0 };
 }
 
 function spend(spending: Spending, units: number): void {

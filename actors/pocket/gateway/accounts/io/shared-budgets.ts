@@ -29,6 +29,7 @@ export class SharedBudgets {
   async exchange(meter: Meter, period: BudgetPeriod, day: string): Promise<void> {
     const spending = meter.spending[period];
     const key = this.#valkey.key(keyOf(meter.total), `budget:${periodOf(day, period)}`);
-    spending.otherRuns = await this.#valkey.run(EXCHANGE, [key], [this.#runId, spending.thisRun, EXPIRY_S]);
+    const run = `${this.#runId}-${spending.visit}`;
+    spending.otherRuns = await this.#valkey.run(EXCHANGE, [key], [run, spending.thisRun, EXPIRY_S]);
   }
 }

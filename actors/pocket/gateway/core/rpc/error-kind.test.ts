@@ -42,8 +42,8 @@ test('errors are told apart by their code and wording', () => {
 
 for (const [software, samples] of Object.entries(NODE_ERRORS)) {
   test(`the errors of ${software} have their kinds`, () => {
-    const wrap = (text: string) =>
-      software === 'cometbft' ? { message: 'Internal error', data: text } : { message: text };
+    const message = { cometbft: 'Internal error', nearcore: 'Server error' }[software];
+    const wrap = (text: string) => (message === undefined ? { message: text } : { message, data: text });
     for (const [kind, method, code, ...texts] of samples) {
       for (const text of texts) {
         assert.equal(classifyError(method, { code, ...wrap(text) }), kind, text);

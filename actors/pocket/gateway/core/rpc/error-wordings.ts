@@ -48,7 +48,11 @@ export const PRUNED = anyOf(
   /missing trie node|prun(?:ed|ing)|historical state|state\b.{0,80}(?:not available|unavailable)|no state available/,
   /maximum proof window|receipts? not available|data before txnum|block body is missing|lookbacks of more than/,
   /lowest height|failed to load state at height|not persisting|could not find .{0,20} for height/,
-  /cleaned up|history is not available/,
+  /cleaned up|history is not available|histor(?:y|ies) (?:is not|ha(?:s|ve)n't been) (?:fully )?indexed/,
+  /no (?:state|trienode) history|state history is not yet available|not fully downloaded|undo data not available/,
+  // NEAR has one error for a block that it has dropped and for one that it has not seen.
+  /garbage collected|db not found error|chunk missing|does(?: not|n't) track (?:the|this) shard|outcomes are not stored/,
+  /state already discarded|failed to load state tree|too far in the past/,
 );
 
 export const RANGE = anyOf(
@@ -62,6 +66,7 @@ export const RESULT_SIZE = /result|response|\blogs\b/;
 export const UNSUPPORTED = anyOf(
   /method\b.{0,80}(?:not (?:found|supported|available|allowed|enabled|implemented|whitelisted)|does not exist|disabled)/,
   /(?:unsupported|unknown) method|method unavailable|^unimplemented$|indexing is disabled/,
+  /use -txindex|index must be enabled|index is not enabled/,
   /not (?:authorized for|permitted to call) (?:this |any )?method/,
 );
 
@@ -71,10 +76,11 @@ export const QUOTA = anyOf(
 );
 
 /** Providers also name their archives in the limits of their plans. */
-export const NEEDS_ARCHIVE = /archive/;
+export const NEEDS_ARCHIVE = /archiv(?:e|al)/;
 
 export const SYNCING = anyOf(
   /not (?:yet |fully )?synced|syncing|out of sync|catching up|node is (?:behind|unhealthy|still)|indexing is in/,
   /healthy to serve traffic|backend offline|wait for first block|incorrect head block/,
   /initial sync is still|transaction pool not enabled|is in initial sync|is downloading blocks/,
+  /no fully synchronized blocks|in the process of being indexed/,
 );

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { findMethodAccess } from '#actors/pocket/relay/wire/known-methods.ts';
 import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
-import { findNamedBlock, isBuiltInRead } from './methods.ts';
+import { findNamedBlock } from './methods.ts';
 
 /** The less common methods of each node. `writes` change it, sign with its keys, or use its files or a filter. */
 const NODES = {
@@ -57,7 +58,10 @@ const NODES = {
 
 test("the table knows each node's reads, and none of its writes", () => {
   for (const { reads, writes } of Object.values(NODES))
-    assert.deepEqual(words(`${reads} ${writes}`).filter(isBuiltInRead), words(reads));
+    assert.deepEqual(
+      words(`${reads} ${writes}`).filter((name) => findMethodAccess(name) === 'reads'),
+      words(reads),
+    );
 });
 
 test('the table finds the block among the params', () => {

@@ -1,9 +1,10 @@
 import type { RpcBody, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
-import { NamePatterns, words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { isListedRead } from '#actors/pocket/relay/wire/known-methods.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
 import { parseBlockNumber, parseHash } from './block-number.ts';
 
-/** The method table. A method that is not here is a write. */
+/** What the tracker knows about one of Ethereum's reads. relay/wire/method-table.ts says which methods read. */
 export interface Method {
   /**
    * Decides what a backend must have, and what is evidence for its result:
@@ -76,62 +77,11 @@ const ETHEREUM: ReadonlyMap<string | null, Method> = new Map([
     eth_mining rpc_modules erigon_forks ots_getApiLevel`,
   ),
 ]);
-/**
- * There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and Bitcoin's getnewaddress creates a key.
- * An Ethereum method is here if it reads the pool, or if a number cannot replace its tag.
- */
-const OPAQUE_READS = {
-  ethereum: words(`
-    eth_callMany eth_getBlock* eth_getHeader* eth_getRawTransaction* eth_getTransaction* eth_getUncle* txpool_content*
-    debug_getRaw* debug_storageRangeAt debug_traceBlock trace_replay* txpool_inspect txpool_status eth_callBundle
-    eth_pendingTransactions eth_getPendingTransactions eth_getMessageCidByTransactionHash debug_accountAt
-    debug_getAccessibleState debug_getBadBlocks debug_getModifiedAccounts* debug_intermediateRoots debug_preimage
-    debug_printBlock debug_traceBadBlock debug_traceCallMany trace_rawTransaction erigon_blockNumber erigon_get*
-    ots_get* ots_search* proof_get* bor_get* parity_pendingTransactions consensus_getReceipts proxyd_healthz`),
-  bundlers: words(`
-    eth_estimateUserOperationGas eth_getUserOperationByHash eth_getUserOperationReceipt eth_supportedEntryPoints`),
-  rollups: words('arbtrace_* linea_estimateGas zks_estimate* zks_get* zks_L1BatchNumber zks_L1ChainId'),
-  filecoin: words(`
-    ChainGet* ChainHasObj ChainHead ChainReadObj GasEstimate* MpoolGetNonce MpoolPending MsigGet* State* Version
-    WalletBalance EthBlockNumber EthCall EthChainId EthEstimateGas EthFeeHistory EthGasPrice EthGetBalance EthGetBlock*
-    EthGetCode EthGetLogs EthGetStorageAt EthGetTransaction* EthMaxPriorityFeePerGas`).map(
-    (name) => `Filecoin.${name}`,
-  ),
-  solana: words(`
-    getAccountInfo getBalance getBlockCommitment getBlockHeight getBlockProduction getBlocks getBlocksWithLimit
-    getBlockTime getClusterNodes getEpoch* getFeeForMessage getFirstAvailableBlock getGenesisHash getHealth getIdentity
-    getInflation* getLargestAccounts getLatestBlockhash getLeaderSchedule getMinimumBalanceForRentExemption
-    getMultipleAccounts getProgramAccounts getRecent* getSignature* getSlot* getSupply getToken* getTransaction
-    getTransactionCount getVersion getVoteAccounts isBlockhashValid minimumLedgerSlot simulateTransaction getBlock
-    getHighestSnapshotSlot getMaxRetransmitSlot getMaxShredInsertSlot getStakeMinimumDelegation`),
-  bitcoin: words(`
-    decoderawtransaction decodescript estimatesmartfee getbestblockhash getblock getblockchaininfo getblockcount
-    getblockfilter getblockhash getblockheader getblockstats getchaintips getdifficulty getmempool* getnetworkinfo
-    getrawmempool getrawtransaction gettxout gettxoutproof testmempoolaccept validateaddress`),
-  cometbft: words(`
-    abci_info abci_query block block_by_hash block_results block_search blockchain commit consensus_params
-    consensus_state genesis genesis_chunked header header_by_hash health net_info num_unconfirmed_txs status tx tx_search
-    unconfirmed_tx unconfirmed_txs validators check_tx dump_consensus_state /cosmos/tx/v1beta1/simulate`),
-  near: words('chunk gas_price network_info query'),
-  starknet: words('starknet_block* starknet_call starknet_chainId starknet_estimate* starknet_get* starknet_syncing'),
-  substrate: words('chain_get* state_call state_get* state_queryStorage* system_chain system_health system_properties'),
-  sui: words('sui_get* sui_multiGet* suix_get* suix_query*'),
-  pocket: words('/v1/query/* /v1/health /v1/version'),
-};
-const READ_NAMES: ReadonlySet<string> = new Set(
-  [...ETHEREUM.keys(), ...Object.values(OPAQUE_READS).flat()].map(String),
-);
-const READS = new NamePatterns([...READ_NAMES]);
 const HASH_LENGTH = 66;
 
-/** True for a method or path that is known to change nothing, as spelled in any letter case. */
-export function isBuiltInRead(name: string): boolean {
-  return isExactRead(name) || READS.has(name);
-}
-
-/** True if the table has exactly this name, and not only a pattern that matches it. */
+/** True if this read is known by its name, and not only by a pattern that matches it. */
 export function isExactRead(name: string): boolean {
-  return READ_NAMES.has(name);
+  return ETHEREUM.has(name) || isListedRead(name);
 }
 
 export function findMethod(name: string | null): Method | undefined {

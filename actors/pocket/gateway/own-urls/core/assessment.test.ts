@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { listAdmitted } from './admitted.ts';
 import { assess, NOT_ASSESSED, type Rules } from './assessment.ts';
 import type { Finding } from './check.ts';
@@ -43,7 +43,7 @@ const FAULTS: Record<string, (head: number, began: number) => Finding> = {
   ahead: (head) => at(2 * head),
 };
 
-test('one faulty URL is found within five rounds, never takes a sound one with it, and is used again at once', () => {
+test('one faulty URL is found within five rounds, never takes a sound one with it, and is used again at once', async () => {
   const episode = fc.record({
     fault: fc.constantFrom(...Object.keys(FAULTS)),
     url: fc.nat(),
@@ -55,7 +55,7 @@ test('one faulty URL is found within five rounds, never takes a sound one with i
     lags: fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: 6, maxLength: 6 }),
     episodes: fc.array(episode, { maxLength: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(world, ({ count, blocksPerRound, lags, episodes }) => {
       const run = createRounds();
       const all = Array.from({ length: count }, (_, i) => i);

@@ -45,16 +45,27 @@ export interface Protocol {
   readonly socketPath?: string;
 }
 
-/** A chain's name reaches logs and metrics. */
-const NAME = /^[\w.-]{1,64}$/;
+/** A chain's name reaches logs, metrics and terminals, so these are percent-encoded. */
+const UNUSUAL_CHARACTER = /[^\w.-]/gu;
+/** CometBFT allows 50 bytes of any text. */
+const MAX_NAME_LENGTH = 64;
+/** geth has one for each index that it builds: of transactions, of states and of trie nodes. */
+const INDEX_COUNTER = /IndexRemaining/;
+const BASE58_HASH = /^[1-9A-Za-z]{32,44}$/;
+const UTF8 = /* @__PURE__ */ new TextEncoder();
 const BITCOIN_HASH = /^[0-9a-f]{64}$/;
 
 const fieldsOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
-const toName = (name: unknown): Facts | undefined =>
-  typeof name === 'string' && NAME.test(name) ? { name } : undefined;
 const toHeight = (height: bigint | null): Facts | undefined => (height === null ? undefined : { height });
 const readCount = (result: unknown): Facts | undefined =>
   toHeight(typeof result === 'number' ? parseBlockNumber(result) : null);
+
+function toName(name: unknown): Facts | undefined {
+  if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_LENGTH) return undefined;
+  const encode = (character: string): string =>
+    Array.from(UTF8.encode(character), (byte) => `%${byte.toString(16).padStart(2, '0')}`).join('');
+  return { name: name.replace(UNUSUAL_CHARACTER, encode) };
+}
 
 function toStatus(name: unknown, height: bigint | null, isSyncing: unknown): Facts | undefined {
   const named = toName(name);
@@ -66,7 +77,7 @@ function isEthereumSyncing(progress: unknown): boolean {
   if (!isObject(progress)) return progress === true;
   const read = (field: string): bigint => parseBlockNumber(progress[field]) ?? 0n;
   const isAtHead = read('currentBlock') > 0n && read('currentBlock') >= read('highestBlock');
-  return !(isAtHead && read('txIndexRemainingBlocks') + read('stateIndexRemaining') > 0n);
+  return !(isAtHead && Object.keys(progress).some((field) => INDEX_COUNTER.test(field) && read(field) > 0n));
 }
 
 const ETHEREUM: Protocol = {
@@ -151,7 +162,7 @@ const SOLANA: Protocol = {
     {
       method: 'getGenesisHash',
       topics: ['name'],
-      read: (result) => (typeof result === 'string' && result.length >= 32 ? toName(result) : undefined),
+      read: (result) => (BASE58_HASH.test(String(result)) ? toName(result) : undefined),
     },
     { method: 'getSlot', topics: ['height'], read: readCount },
     // A node that is behind returns an error.

@@ -111,7 +111,7 @@ export class UrlWorld {
   }
 
   advance(durationMs: number): Promise<void> {
-    return this.clock.advance(durationMs, () => new Promise(setImmediate));
+    return this.clock.advance(durationMs, () => new Promise((resolve) => setImmediate(resolve)));
   }
 
   /** Each second, a client calls every node that gets calls. */

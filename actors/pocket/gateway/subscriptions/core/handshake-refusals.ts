@@ -28,8 +28,7 @@ export class HandshakeRefusals {
   add(owner: string, payload: Uint8Array): void {
     const response = readClientResponse(payload)?.response;
     if (response === undefined || response.status < 300) return;
-    const entry = this.#byStatus.get(response.status) ?? { response, owners: new Set<string>() };
+    const entry = this.#byStatus.getOrInsert(response.status, { response, owners: new Set() });
     entry.owners.add(owner);
-    this.#byStatus.set(response.status, entry);
   }
 }

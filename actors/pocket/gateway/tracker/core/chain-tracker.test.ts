@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import type { BackendView } from './backend-view.ts';
 import { ChainTracker } from './chain-tracker.ts';
 
-const SEED = Number(process.env.SEED ?? 1);
 const ALLOWANCE = 5n;
 
 function create(owners = ['a', 'b', 'c'], chainId?: bigint) {
@@ -25,11 +24,11 @@ function create(owners = ['a', 'b', 'c'], chainId?: bigint) {
   return { tracker, views, serve };
 }
 
-test('one owner cannot move the height by more than the allowance, however many servicers it has', () => {
+test('one owner cannot move the height by more than the allowance, however many servicers it has', async () => {
   const reports = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.bigInt(0n, 1_020n), fc.bigInt(0n, 2n ** 63n))), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(reports, (list) => {
       const { tracker, views, serve } = create(['a', 'b', 'liar', 'liar']);
       for (const view of views.slice(0, 2)) serve(view, 1_000n);
@@ -40,7 +39,6 @@ test('one owner cannot move the height by more than the allowance, however many 
         assert.ok(tracker.tags.latest.announced! >= before && tracker.tags.latest.announced! <= 1_000n + ALLOWANCE);
       }
     }),
-    { seed: SEED },
   );
 });
 

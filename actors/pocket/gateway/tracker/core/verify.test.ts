@@ -96,7 +96,7 @@ test('a call whose params a backend may read differently teaches the gateway not
 });
 
 test('the manual lists every rule with its verdict', () => {
-  const rows = readFileSync(new URL('../../../../../../docs/internals/gateway.md', import.meta.url), 'utf8').matchAll(
+  const rows = readFileSync(new URL('../../../../../docs/internals/gateway.md', import.meta.url), 'utf8').matchAll(
     /^\| ([A-Z]\d) +\| (\w+)/gm,
   );
   assert.deepEqual(

@@ -6,12 +6,12 @@ import { PubKey } from 'cosmjs-types/cosmos/crypto/secp256k1/keys';
 import { SignMode } from 'cosmjs-types/cosmos/tx/signing/v1beta1/signing';
 import { AuthInfo, SignDoc, TxBody, TxRaw } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
 import * as channel from 'cosmjs-types/ibc/core/channel/v1/tx';
-import fc from 'fast-check';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { SignedHeaderSchema, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
 import { packIbcMessage } from '#chain/ibc/messages.ts';
 import { packetCommitment } from '#chain/ibc/packet.ts';
 import { cometHeaderHash, cometValidatorsHash, cometVoteBytes } from '#chain/ibc/tendermint/hashes.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { verify } from '#wasm/ed25519/ed25519.ts';
 import { COMET_RESULTS } from '../../testing/comet-results.ts';
 import { packetMessage } from '../packet-messages.ts';
@@ -49,7 +49,7 @@ function replacers(json: unknown): ((value: unknown) => unknown)[] {
   ];
 }
 
-test('a mutated result is refused, or can be encoded and hashed', () => {
+test('a mutated result is refused, or can be encoded and hashed', async () => {
   const nearMisses = [undefined, '', '-1', '0x1', '1e3', 'abc', '=', `${2n ** 63n}`, `${2n ** 64n}`, 2 ** 32, -1, 0.5];
   const times = ['2026-13-45T00:00:00Z', '2026-01-01T00:00:00.1234567891Z', '2026-01-01T00:00:00+01:00', '1-2-3'];
   const values = fc.oneof(fc.constantFrom(...nearMisses, ...times), fc.jsonValue({ maxDepth: 1 }));
@@ -75,7 +75,9 @@ test('a mutated result is refused, or can be encoded and hashed', () => {
   };
   for (const [method, use] of Object.entries(uses)) {
     const replacer = fc.constantFrom(...replacers(COMET_RESULTS[method as keyof typeof uses]));
-    const results = fc.sample(fc.tuple(replacer, values), 300).map(([replace, value]) => use(replace(value)));
+    const results = (await fc.sample(fc.tuple(replacer, values), { numRuns: 300 })).map(([replace, value]) =>
+      use(replace(value)),
+    );
     assert.ok(results.includes(undefined) && results.some((result) => result !== undefined), method);
   }
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
@@ -50,7 +50,7 @@ function proposeWithoutBatch(peers = ['replica']) {
 }
 
 describe('a compact proposal', () => {
-  it('is restored exactly, with at most one request for just the missing bytes, whoever has which batch', () => {
+  it('is restored exactly, with at most one request for just the missing bytes, whoever has which batch', async () => {
     const batch = fc.record({
       bytes: fc.integer({ min: 30, max: 300 }),
       atLeader: fc.boolean(),
@@ -89,7 +89,7 @@ describe('a compact proposal', () => {
         assert.deepEqual(replica.delivered, [proposal]);
       },
     );
-    fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 50 });
   });
 
   it('never becomes another message, whichever byte is changed or cut off', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
 import { hasCode } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { FRAME_FILL_BYTES } from '../send-queue.ts';
 import {
   decodeBroadcastDetail,
@@ -19,13 +19,13 @@ const carrying = (bytes: number, fill: number): Envelope =>
 const asText = ({ kind, addresses, detail, message }: Envelope): string =>
   [kind, ...[...addresses, detail, message].map(toHex)].join();
 
-test('envelopes survive their encoding, and other bytes are decoded or refused with a code', () => {
+test('envelopes survive their encoding, and other bytes are decoded or refused with a code', async () => {
   const fields = fc.record({
     addresses: fc.array(fc.uint8Array({ minLength: 20, maxLength: 20 })),
     detail: fc.uint8Array(),
     message: fc.uint8Array(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('send', 'view', 'refusal'), fields, fc.uint8Array(), (kind, values, noise) => {
       const item = envelope(kind, values);
       assert.equal(asText(new EnvelopeDecoder().decode(new EnvelopeEncoder().encode(item))!), asText(item));

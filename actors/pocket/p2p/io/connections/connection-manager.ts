@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '#runtime/clock.ts';

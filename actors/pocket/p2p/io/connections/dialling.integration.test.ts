@@ -1,6 +1,3 @@
-import { joinByteList } from '#chain/encoding/byte-list.ts';
-import { findFreePort, listenOnFreePort } from '#runtime/testing/free-port.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
 import { connect, createServer, type Socket } from 'node:net';
@@ -8,7 +5,9 @@ import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { systemClock } from '#runtime/clock.ts';
+import { findFreePort, listenOnFreePort } from '#runtime/testing/free-port.ts';
 import { p2pConfigSchema } from '../../config.ts';
 import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
 import { startNode, testGenesis, until, untilValidators } from '../../testing/network.ts';

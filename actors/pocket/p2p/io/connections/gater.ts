@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 
 /**

@@ -1,10 +1,10 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
 import type { Clock } from '#runtime/clock.ts';
 import { encodeFrame, type Frame } from '#runtime/formats/frame.ts';
 import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
+import { afterWallTime } from '#runtime/util/wall-clock.ts';
 import { MessageReassembler } from '../../core/fragmentation.ts';
 import {
   FRAME_FORWARD_REQUEST,
@@ -34,8 +34,6 @@ import { isTreeFrame, type TreeFrame, TreeFrameDecoder } from '../../core/tree/f
 const HELLO_TIMEOUT_MS = 10_000;
 /** Time to flush a refusal. */
 const REFUSAL_TIMEOUT_MS = 1_000;
-/** The longest delay of a timer. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
 
 export interface InboundEvents {
   /** @param delegations the certificates that a sentry carries */
@@ -153,8 +151,7 @@ export class InboundStream {
     this.#address = verdict.address;
     // Room for the list's own length field, and for a largest message alone in its frame.
     this.#framed.maxPayloadBytes = this.#maxMessageBytes + MAX_HANDSHAKE_BYTES;
-    const leftMs = Math.min(verdict.expiresMs - this.#clock.now(), MAX_DELAY_MS);
-    this.#cancelExpiry = this.#clock.after(leftMs, () => this.#stop('certificate_expired'));
+    this.#cancelExpiry = afterWallTime(this.#clock, verdict.expiresMs, () => this.#stop('certificate_expired'));
     this.#events.accepted({ address: verdict.address, carried: verdict.carried });
   }
 

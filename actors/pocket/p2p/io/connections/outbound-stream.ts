@@ -1,6 +1,5 @@
-import { joinByteList } from '#chain/encoding/byte-list.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import type { Clock } from '#runtime/clock.ts';
 import { encodeFrame, type Frame } from '#runtime/formats/frame.ts';
 import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';

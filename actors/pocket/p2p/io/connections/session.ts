@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { chooseConnection, type KnownConnection, SharedIdDetector } from '../../core/duplicates.ts';

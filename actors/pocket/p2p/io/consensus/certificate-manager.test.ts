@@ -29,7 +29,7 @@ test('a certificate that expires early because the clock jumps forward is renewe
   assert.ok(own.current);
   clock.adjust(2 * TTL_MS);
   assert.equal(own.current, undefined);
-  for (const endMs = clock.monotonicMs() + 120_000; clock.next()! <= endMs; await turn()) clock.step();
+  for (const endMs = clock.monotonicMs() + 2_000; clock.next()! <= endMs; await turn()) clock.step();
   assert.ok(own.current);
   assert.equal(renewals, 2, 'once, and again after the step');
 });

@@ -6,11 +6,10 @@ import type { Clock } from '#runtime/clock.ts';
 import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import type { Random } from '#runtime/random.ts';
 import { backoffMs } from '#runtime/util/backoff.ts';
+import { STEP_CHECK_MS } from '#runtime/util/wall-clock.ts';
 
 /** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;
-/** Expiry is in wall-clock time, which can jump forward, so it is checked at this interval. */
-const CHECK_MS = 60_000;
 
 export interface CertificateOptions {
   readonly signer: Peer<SignerProtocol>;
@@ -75,11 +74,12 @@ export class CertificateManager {
     }
   }
 
+  /** Expiry is in wall-clock time, which can jump forward. */
   #renewAt(dueMs: number): void {
     const { clock } = this.#options;
     const leftMs = dueMs - clock.now();
-    this.#cancel = clock.after(Math.min(leftMs, CHECK_MS), () => {
-      if (leftMs <= CHECK_MS) void this.#renew();
+    this.#cancel = clock.after(Math.max(0, Math.min(leftMs, STEP_CHECK_MS)), () => {
+      if (leftMs <= STEP_CHECK_MS) void this.#renew();
       else this.#renewAt(dueMs);
     });
   }

@@ -1,8 +1,7 @@
-import { exponentialDelayMs } from '#runtime/util/backoff.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '#runtime/clock.ts';
 import { measureRoundTripMs } from '#runtime/io/libp2p/muxer.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { DISTANT_MS } from '../../protocol.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';

@@ -1,5 +1,3 @@
-import { MAX_PEERS_OF_ADDRESS } from '../../core/connection-limit.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
@@ -7,6 +5,7 @@ import { fromHex } from '#chain/encoding/hex.ts';
 import type { Genesis } from '#chain/genesis/genesis.ts';
 import { encodeFrame } from '#runtime/formats/frame.ts';
 import { RateLimiter } from '#runtime/util/rate-limiter.ts';
+import { MAX_PEERS_OF_ADDRESS } from '../../core/connection-limit.ts';
 import { FRAME_HELLO, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
 import {
   encodeHello,

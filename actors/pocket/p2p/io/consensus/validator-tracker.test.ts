@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -92,7 +92,7 @@ export class ValidatorTracker {
 
   #enter(validators: readonly Validator[]): void {
     const next = new Set(validators.map(({ address }) => toHex(address)));
-    if (next.size === this.#current.size && [...next].every((address) => this.#current.has(address))) return;
+    if (next.size === this.#current.size && next.isSubsetOf(this.#current)) return;
     this.#previous = this.#current;
     this.#current = next;
     this.#options.changed();

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { pino } from 'pino';
+import { type Clock, systemClock } from '#runtime/clock.ts';
 import { findFreePort } from '#runtime/testing/free-port.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { slowLine } from '#test/support/faults/slow-line.ts';
@@ -89,6 +90,45 @@ it('a validator dials a full node only while it seeks other peers', async (t) =>
     return archive.network.provenValidators === 2;
   }, 'the dial');
 });
+
+it('a node that returns at another address is recorded there, although its clock was a day ahead before', async (t) => {
+  const file = join(temporaryDirectory(), 'peers.json');
+  const node = await startNode(t, { index: 0, peersFile: file });
+  const isRecorded = async ({ port }: TestNode): Promise<boolean> => {
+    const [entry] = await new PeerFile(file, pino({ level: 'silent' })).read('test');
+    return entry?.multiaddrs.join().endsWith(`/${port}`) === true;
+  };
+  const isIdentified = () => node.network.peers().peers.some(({ addresses }) => addresses.length > 0);
+  const { now } = Date;
+  // Only libp2p sees the wrong time, so the certificates stay valid.
+  t.mock.method(systemClock, 'now', now);
+  const ahead = t.mock.method(Date, 'now', () => now() + 86_400_000);
+  const before = await startNode(t, { index: 1, peers: [node.address] });
+  await until(isIdentified, 'the first record');
+  ahead.mock.restore();
+  const port = await findFreePort();
+  await before.stop();
+  const after = await startNode(t, { index: 1, key: before.key, port, peers: [node.address] });
+  await until(() => isRecorded(after), 'the new address');
+});
+
+for (const offsetMs of [86_400_000, -86_400_000]) {
+  it(`a node that starts with a clock error of ${offsetMs} ms connects as soon as that is corrected`, async (t) => {
+    let errorMs = offsetMs;
+    const clock: Clock = {
+      ...systemClock,
+      now: () => Date.now() + errorMs,
+      // Only the correction can end the backoff after a refusal.
+      after: (delayMs, run) => (delayMs > 5_000 ? () => undefined : systemClock.after(delayMs, run)),
+    };
+    const peer = await startNode(t, { index: 0, discover: false });
+    const node = await startNode(t, { index: 1, peers: [peer.address], discover: false, clock });
+    await until(async () => (await (offsetMs > 0 ? node : peer).violations('certificate_expired')) > 0, 'the refusal');
+    await until(() => node.network.connections === 0, 'the disconnection');
+    errorMs = 0;
+    await untilValidators(1, node, peer);
+  });
+}
 
 it('a peer is recorded however late it proves its identity', async (t) => {
   const directory = temporaryDirectory();

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import { PeerRecord, RecordEnvelope } from '@libp2p/peer-record';
 import { decodeCertificate, verifyCertificate } from '#chain/consensus/certificate.ts';
 import { CodedError } from '#runtime/errors.ts';

@@ -1,7 +1,6 @@
-import { joinByteList } from '#chain/encoding/byte-list.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import type { Clock } from '#runtime/clock.ts';
 import { encodeFrame } from '#runtime/formats/frame.ts';
 import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { MAX_CHECKPOINT_VOTE_BYTES } from '#chain/ibc/checkpoint-vote.ts';
 import type { Clock } from '#runtime/clock.ts';

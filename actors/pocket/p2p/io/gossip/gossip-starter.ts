@@ -1,8 +1,8 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '#runtime/clock.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
+import { identifyPeer } from '../connections/identify-peer.ts';
 import type { Session } from '../connections/session.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -54,7 +54,7 @@ export class GossipStarter {
     const identify = (): void => {
       if (this.#stopped || session.current !== connection || connection.status !== 'open') return;
       const startedMs = clock.monotonicMs();
-      host.services.identify.identify(connection).then(
+      identifyPeer(host, connection).then(
         () => {
           if (connection.status !== 'open') return;
           const subscribeMs = Math.min(LONGEST_SUBSCRIBE_MS, SUBSCRIBE_FACTOR * (clock.monotonicMs() - startedMs));

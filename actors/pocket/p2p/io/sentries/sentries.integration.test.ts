@@ -1,5 +1,3 @@
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -8,6 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
 import { encodeFrame } from '#runtime/formats/frame.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import {

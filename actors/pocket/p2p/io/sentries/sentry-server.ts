@@ -4,6 +4,7 @@ import { decodeCertificate, verifyCertificate } from '#chain/consensus/certifica
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { isInvalidData } from '#chain/encoding/invalid-data.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
+import { afterWallTime } from '#runtime/util/wall-clock.ts';
 import { MAX_CARRIED } from '../../core/handshake.ts';
 import { decodeBroadcastDetail, decodeViewDetail, type Envelope, envelope } from '../../core/sentries/envelope.ts';
 import type { Session } from '../connections/session.ts';
@@ -14,8 +15,6 @@ import { CONTROL_LANE, SentryLink, type SentryLinkOptions } from './sentry-link.
 
 /** Time that a refused link stays open, so that the reason reaches the peer. */
 const REFUSAL_LINGER_MS = 1_000;
-/** The longest delay of a timer. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /** Peers attribute what a node delivers to its key, so a validator must not deliver unverified messages. */
 const IS_VALIDATOR = 'it is a validator itself, and a sentry must be a full node';
@@ -170,8 +169,8 @@ export class SentryServer {
     const isFirst = client.certificate === undefined;
     client.certificate = Uint8Array.from(certificate);
     client.cancelTimer();
-    const leftMs = Math.min(decodeCertificate(certificate).expiresMs - clock.now(), MAX_DELAY_MS);
-    client.cancelTimer = clock.after(leftMs, () => this.#refuse(client, 'the certificate has expired'));
+    const { expiresMs } = decodeCertificate(certificate);
+    client.cancelTimer = afterWallTime(clock, expiresMs, () => this.#refuse(client, 'the certificate has expired'));
     this.#emitCarried();
     if (!isFirst) return;
     log.info({ validator: client.address }, 'carrying the consensus messages of a private peer');

@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import { MAX_SYNC_RESPONSE_BYTES } from '#chain/sync/sync.ts';
 import type { Clock } from '#runtime/clock.ts';

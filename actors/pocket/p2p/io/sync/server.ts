@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { CheckpointerProtocol } from '#actors/pocket/checkpointer/protocol.ts';

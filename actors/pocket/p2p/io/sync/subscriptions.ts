@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import { toHex } from '#chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '#chain/encoding/sizes.ts';

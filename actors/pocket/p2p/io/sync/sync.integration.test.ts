@@ -1,4 +1,3 @@
-import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { seededRandom } from '#runtime/random.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { IndexModel } from '../../testing/index-model.ts';
 import { encodeTailBlock } from './tail-block.ts';
 
-test("a block's index row is the same with right, wrong and missing rows of its parties", () => {
+test("a block's index row is the same with right, wrong and missing rows of its parties", async () => {
   const guesses = fc.array(fc.option(fc.oneof(fc.nat(20), fc.nat(65_535)), { freq: 2 }), {
     maxLength: 40,
     size: 'max',
@@ -17,5 +17,5 @@ test("a block's index row is the same with right, wrong and missing rows of its 
     const partyRows = new Uint8Array(Uint16Array.from(wrong, (row, party) => row ?? rowOf(party)).buffer);
     assert.deepEqual(encodeTailBlock({ ...block, partyRows }, block.hash), encodeTailBlock(block, block.hash));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { IbcChange } from '#chain/ibc/entries.ts';
 import { consensusStatePrefix, packetKey } from '#chain/ibc/paths.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { IbcState } from './ibc-state.ts';
 
 const PREFIXES = [consensusStatePrefix('07-tendermint-1', 0n), consensusStatePrefix('07-tendermint-10', 4n)];
@@ -19,8 +19,8 @@ const series = fc.record({
   around: fc.array(height, { maxLength: 2 }),
 });
 
-test('a read selects exactly the requested consensus states, whether they are committed or staged', () => {
-  fc.assert(
+test('a read selects exactly the requested consensus states, whether they are committed or staged', async () => {
+  await fc.assert(
     fc.property(changes, changes, series, change, (committed, staged, asked, { key: single }) => {
       const expected = (history: IbcChange[]) => {
         const model = new Map(history.map(({ key, value }) => [key, value]));

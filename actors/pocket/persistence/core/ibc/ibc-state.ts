@@ -82,8 +82,7 @@ export class IbcState {
   }
 
   #setMember(prefix: string, height: bigint, isPresent: boolean): void {
-    const heights = this.#series.get(prefix) ?? [...this.#heights(prefix)];
-    this.#series.set(prefix, heights);
+    const heights = this.#series.getOrInsertComputed(prefix, () => [...this.#heights(prefix)]);
     const at = countBelow(heights, height);
     if (isPresent && heights[at] !== height) heights.splice(at, 0, height);
     if (!isPresent && heights[at] === height) heights.splice(at, 1);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
 import { decodeDelegator } from '#chain/state/delegation/delegator.ts';
 import { recordBytes } from '#chain/state/state-size.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { finishSteps } from '#runtime/util/steps.ts';
 import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { delegatorValue, holder } from '../../testing/holders.ts';
@@ -32,7 +32,7 @@ function write(table: DelegatorMap, changes: [number, number][]): void {
   }
 }
 
-test('a cache leads to the trie of any other table, whatever blocks wrote before or while it was listed', () => {
+test('a cache leads to the trie of any other table, whatever blocks wrote before or while it was listed', async () => {
   const changes = fc.array(fc.tuple(fc.nat(7), fc.nat(3)));
   const property = fc.property(changes, changes, changes, changes, (loaded, before, during, stored) => {
     const table = tableOf(new Map(loaded));
@@ -48,7 +48,7 @@ test('a cache leads to the trie of any other table, whatever blocks wrote before
     const trie = finishSteps(hashChangedLeaves(cached, other, removed));
     assert.deepEqual(trie.root, SparseMerkleTrie.empty().advance(stored.map(leafOf)).root);
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  await fc.assert(property);
 });
 
 test('an encoded delegator counts as much as the decoded one', () => {

@@ -3,9 +3,7 @@ export class HeightIndex {
   readonly #keys = new Map<bigint, Set<string>>();
 
   add(height: bigint, key: string): void {
-    const keys = this.#keys.get(height);
-    if (keys === undefined) this.#keys.set(height, new Set([key]));
-    else keys.add(key);
+    this.#keys.getOrInsertComputed(height, () => new Set()).add(key);
   }
 
   remove(height: bigint, key: string): void {

@@ -64,7 +64,7 @@ export class Seating {
     for (const actor of this.#state.actorsOfType(ACTOR_APP).sort((a, b) => compareBytes(a.address, b.address))) {
       for (const service of termAt(actor, height).chains.toSorted()) {
         for (const fisherman of this.seated(ACTOR_FISHERMAN, actor, service)) {
-          append(assignments, toHex(fisherman), { application: actor.address, service });
+          assignments.getOrInsert(toHex(fisherman), []).push({ application: actor.address, service });
         }
       }
     }
@@ -93,8 +93,8 @@ export class Seating {
     for (const actor of rankServicers(seed, members)) {
       const { chains, geoZone } = termAt(actor, height);
       for (const service of chains) {
-        append(lines, service, actor.address);
-        if (geoZone !== undefined) append(lines, lineName(service, geoZone), actor.address);
+        lines.getOrInsert(service, []).push(actor.address);
+        if (geoZone !== undefined) lines.getOrInsert(lineName(service, geoZone), []).push(actor.address);
       }
     }
     return lines;
@@ -112,10 +112,4 @@ export class Seating {
 /** The key of the part of a service's ranking that is in one zone. */
 function lineName(service: string, geoZone: string): string {
   return `${service}/${geoZone}`;
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
 }

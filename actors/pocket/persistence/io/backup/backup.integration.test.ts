@@ -15,8 +15,8 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { before, describe, it } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { keptText } from '#runtime/io/files/testing/kept-text.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { until } from '#test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
@@ -330,7 +330,7 @@ describe('backups', () => {
       await assert.rejects(verify(gzipSync(content.subarray(0, offset))), invalid);
       await assert.rejects(verify(gzipSync(content.with(offset, content[offset]! ^ 1))), invalid);
     };
-    await fc.assert(fc.asyncProperty(fc.nat(content.length - 1), isRefused));
+    await fc.assert(fc.property(fc.nat(content.length - 1), isRefused));
     await assert.rejects(verify(Buffer.concat([stream, stream])), invalid);
 
     const edited = join(server.home, 'edited');

@@ -8,11 +8,7 @@ import { readGenesisParts } from './read-state-file.ts';
  * @throws as `writeGenesis`
  */
 export async function checkGenesisState(genesis: FullGenesis, statePath: string): Promise<void> {
-  const state = new GenesisState(genesis);
-  try {
-    for await (const lists of readGenesisParts(genesis, statePath)) state.add(lists);
-    state.addLastRecords();
-  } finally {
-    state.release();
-  }
+  using state = new GenesisState(genesis);
+  for await (const lists of readGenesisParts(genesis, statePath)) state.add(lists);
+  state.addLastRecords();
 }

@@ -112,7 +112,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
     create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return new; end';
     create trigger hold before insert on paged.index_segment for each row when (new.first_height > 1) execute function hold();
     select pg_advisory_lock(1)`);
-  const script = fileURLToPath(new URL('../../testing/migrator.js', import.meta.url));
+  const script = fileURLToPath(new URL('../../testing/migrator.ts', import.meta.url));
   const child = new RunningProcess([process.execPath, script, server.url, 'paged'], { stdio: 'inherit' });
   await until('the second batch', async () => (await sql`select from pg_locks where not granted`).length > 0);
   await child.end('SIGKILL');

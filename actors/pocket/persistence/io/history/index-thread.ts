@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';
+import { entryUrl } from '#runtime/built.ts';
 import type { Clock } from '#runtime/clock.ts';
 import type { IndexTask } from './tasks.ts';
 
@@ -64,7 +65,7 @@ export class IndexThread {
 
   #start(): Worker {
     const { url, schema } = this.#options;
-    const worker = new Worker(new URL('./index-worker.js', import.meta.url), {
+    const worker = new Worker(entryUrl('./index-worker', import.meta.url), {
       workerData: { url, schema },
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
     });

@@ -46,11 +46,7 @@ export async function readTransactions(sql: Sql, from: bigint, to: bigint): Prom
 export async function readTransactionPages(sql: Sql, from: bigint, to: bigint): Promise<Map<bigint, Page[]>> {
   const blocks = new Map<bigint, Page[]>();
   for await (const pages of readPages((work) => work(sql), TRANSACTION_PAGE, from, to)) {
-    for (const page of pages) {
-      const own = blocks.get(page.height) ?? [];
-      own.push(page);
-      blocks.set(page.height, own);
-    }
+    for (const page of pages) blocks.getOrInsert(page.height, []).push(page);
   }
   return blocks;
 }

@@ -25,9 +25,9 @@ export function tailBlocksOf(blocks: readonly StagedBlock[]): TailBlock[] {
   return blocks.flatMap((block) => {
     const { header, hash, receipts, balances, partyRows } = block;
     if (receipts.hashes.length + balances.length === 0) return [];
-    const tail = encoded.get(block) ?? encodeTailBlock({ height: header.height, receipts, balances, partyRows }, hash);
-    encoded.set(block, tail);
-    return tail;
+    return encoded.getOrInsertComputed(block, () =>
+      encodeTailBlock({ height: header.height, receipts, balances, partyRows }, hash),
+    );
   });
 }
 

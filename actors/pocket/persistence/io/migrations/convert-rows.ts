@@ -104,11 +104,5 @@ async function readBlocks(tx: Transaction, after: bigint): Promise<BlockContent[
 }
 
 function byHeight<Row extends { height: bigint }>(rows: readonly Row[]): Map<bigint, Row[]> {
-  const groups = new Map<bigint, Row[]>();
-  for (const row of rows) {
-    const group = groups.get(row.height);
-    if (group === undefined) groups.set(row.height, [row]);
-    else group.push(row);
-  }
-  return groups;
+  return Map.groupBy(rows, (row) => row.height);
 }

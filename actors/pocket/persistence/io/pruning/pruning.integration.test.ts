@@ -199,7 +199,7 @@ test('a pruned chain', async (t) => {
       ];
       for (const { body } of answers)
         assert.match(`${body.code} ${body.message}`, /^HEIGHT_PRUNED height 80 .* from height 81 on/);
-      assert.equal((await node.post('/v1/query/balance', { address: PAYEE, height: 80 })).body.balance, 80);
+      assert.equal((await node.post('/v1/query/balance', { address: PAYEE, height: 80 })).body.balance, '80');
       assert.match((await node.post('/v1/query/tx', { hash })).body.message, /from height 81 on/);
       const latest = Number(await tip());
       assert.deepEqual((await node.get('/v1/query/retention')).body, {

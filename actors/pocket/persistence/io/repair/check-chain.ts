@@ -98,21 +98,17 @@ export async function checkChain(
     BATCH_PAGES,
   );
   const index = new IndexCheck(stateFrom, latest);
-  const state = await StateReplay.open(tx, stateFrom);
+  using state = await StateReplay.open(tx, stateFrom);
   const keys = await readValidatorKeys(tx);
   const findTokenFaults = await openTokenCheck(tx);
   const faults = new Faults();
   const check: Check = { tx, stateFrom, latest, index, state, faults };
-  try {
-    const { transactions, changes } = await checkHeights(check, { blocks, pages, keys, findTokenFaults }, onProgress);
-    await checkHistory(check, changes);
-    await checkLookupTables(check);
-    await checkTotals(check);
-    if (await state.isLeft()) faults.add('state', 'there are rows above the last block', latest + 1n);
-    return { height: latest, stateFrom, transactions, soundTo: faults.soundTo(stateFrom, latest), faults: faults.list };
-  } finally {
-    state.release();
-  }
+  const { transactions, changes } = await checkHeights(check, { blocks, pages, keys, findTokenFaults }, onProgress);
+  await checkHistory(check, changes);
+  await checkLookupTables(check);
+  await checkTotals(check);
+  if (await state.isLeft()) faults.add('state', 'there are rows above the last block', latest + 1n);
+  return { height: latest, stateFrom, transactions, soundTo: faults.soundTo(stateFrom, latest), faults: faults.list };
 }
 
 /** Checks each block and its state. Returns the number of transactions, and the heights that change the validators. */

@@ -74,6 +74,10 @@ export class StateReplay {
     this.#tries.release();
   }
 
+  [Symbol.dispose](): void {
+    this.release();
+  }
+
   #remember(height: bigint, entries: readonly WindowEntry[]): void {
     const added = packWindowEntries(entries.filter((entry) => isInWindow(entry, height)));
     const { groups, tries } = transactionChanges(added, this.#window.expiredBy(height));

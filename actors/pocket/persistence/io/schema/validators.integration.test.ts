@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { genesisText, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { firstEpoch } from '#chain/consensus/epochs.ts';
 import { activeValidators, type VoteWeight } from '#chain/consensus/validators.ts';
@@ -13,6 +12,7 @@ import type { Actor } from '#chain/state/actor.ts';
 import { emptyBond, SLASH_COVER_BLOCKS } from '#chain/state/bond.ts';
 import { EPOCH_KEY } from '#chain/state/epoch.ts';
 import { bondJson, epochJson } from '#chain/state/record-json.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 
 const GENESIS = parseGenesis(genesisText([1, 2, 3, 4, 5].map(testKey), []));
@@ -37,7 +37,7 @@ test('SQL selects the same set as the ledger, with ties, empty stakes, delegatio
   const validator = fc.record({ stakedAmount: amount, weight: amount, pausedHeight: height, unstakingHeight: height });
   const room = fc.integer({ min: HEADER_BYTES_PER_VALIDATOR, max: 5 * HEADER_BYTES_PER_VALIDATOR });
   const validators = fc.array(validator, { minLength: 1, maxLength: GENESIS.validators.length });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     validators,
     room,
     weight,
@@ -59,7 +59,7 @@ test('SQL selects the same set as the ledger, with ties, empty stakes, delegatio
       );
     },
   );
-  await fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 test('the latest slash is shown while it bars the next block', async () => {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, before, describe, it } from 'node:test';
-import fc from 'fast-check';
 import { blockHash, bodyRoot, decodeBlock, decodeHeader, encodeHeader, type Header } from '#chain/blocks/block.ts';
 import { trustHeader, verifyHeader } from '#chain/blocks/light-client.ts';
 import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '#chain/consensus/consensus.ts';
@@ -23,6 +22,7 @@ import {
 } from '#chain/sync/snapshot.ts';
 import { evidenceOf } from '#chain/transactions/evidence.ts';
 import { evidenceTransaction } from '#chain/transactions/transaction.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { bundledProgram, until } from '#test/support/command.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
@@ -445,7 +445,7 @@ describe('snapshots', () => {
       assert.match(await actor.metrics.metrics(), new RegExp(`damaged_total.kind="snapshot". ${++count}\n`));
     };
     const faults = fc.constantFrom('flip', 'cut', 'lose');
-    await fc.assert(fc.asyncProperty(fc.boolean(), faults, fc.nat(), isReplaced), { numRuns: 12, endOnFailure: true });
+    await fc.assert(fc.property(fc.boolean(), faults, fc.nat(), isReplaced), { numRuns: 12, endOnFailure: true });
   });
 
   it('do not affect a node that has nowhere to store them', async () => {

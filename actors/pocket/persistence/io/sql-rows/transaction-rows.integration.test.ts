@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { encodeTransaction } from '#chain/transactions/transaction.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { pay } from '../../testing/fixtures.ts';
 import { address, draft, qcOf } from '../../testing/harness.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
@@ -29,7 +29,7 @@ const databases = await suiteDatabases();
 
 test('the rows of all forms of a transfer equal those of the general view', async () => {
   const actor = await databases.startActor();
-  const samples = fc.sample(transfer, 600);
+  const samples = await fc.sample(transfer, { numRuns: 600 });
   const parties = { from: address(1), to: address(2) };
   const block = draft(await actor.ask.tip({}), { payments: [pay(2, 1n)] });
   const transactions = samples.map(({ amount, nonce, networkId, validUntilHeight, memo, maxFee, signsText }) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 import type { Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
@@ -72,7 +72,7 @@ for (const [method, write] of Object.entries(METHODS))
 
     it('stores any value unchanged', async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(row, { maxLength: 20 }), async (rows) => {
+        fc.property(fc.array(row, { maxLength: 20 }), async (rows) => {
           await copy(rows.map((values, index) => [index, ...values]));
           assert.deepEqual(
             (await stored()).map((found) => [

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { ChangeBackfill } from '#actors/pocket/consensus/shell/change-backfill.ts';
 import type { Peers } from '#actors/pocket/consensus/shell/requests.ts';
 import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
@@ -17,6 +16,7 @@ import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { decodeSyncRequest, encodeSyncResponse } from '#chain/sync/sync.ts';
 import { systemClock } from '#runtime/clock.ts';
 import { orNull } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Client, trustGenesis } from '#sdk/client.ts';
 import { LightClient } from '#sdk/light-client.ts';
 import { potoroo } from '#test/support/command.ts';
@@ -309,7 +309,7 @@ describe('a node with a flipped bit', () => {
     const intact = await serve();
     const columns = fc.constantFrom(['block', 'header'], ['block', 'commit_qc'], ['block_page', 'data']);
     await fc.assert(
-      fc.asyncProperty(columns, positions, async (column, position) => {
+      fc.property(columns, positions, async (column, position) => {
         await flip(sql, column, 2n, position);
         const { blocks, headers, block } = await serve();
         // The log sends the operator to `db check`, which must then name the rollback.
@@ -344,7 +344,7 @@ describe('a node with a flipped bit', () => {
       assertPrefix(await changesOf(actor), all, all.length);
     };
     const heights = fc.subarray(CHANGES, { minLength: 1, maxLength: 2 });
-    await fc.assert(fc.asyncProperty(heights, columns, positions, isMended), { numRuns: 40, endOnFailure: true });
+    await fc.assert(fc.property(heights, columns, positions, isMended), { numRuns: 40, endOnFailure: true });
   });
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { BackendHealth } from './backend-health.ts';
 import { joinCalls, splitResponses, toJoinableCall } from './joined-calls.ts';
 
@@ -17,12 +17,12 @@ test('only an unambiguous single call of a listed read can be joined', () => {
     assert.equal(toJoinableCall(Buffer.from(`{"jsonrpc":"2.0",${members}}`)), null, members);
 });
 
-test('splitting a joined response restores the ids and keeps all other bytes', () => {
+test('splitting a joined response restores the ids and keeps all other bytes', async () => {
   const entry = fc.tuple(
     fc.oneof(fc.nat(), fc.stringMatching(/^\w{0,8}$/)),
     fc.jsonValue({ stringUnit: fc.constantFrom(...'"\\{}[],: é😀') }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { minLength: 1 }), fc.nat(2), (entries, indent) => {
       const format = (json: object): string => JSON.stringify(json, null, indent);
       const calls = entries.map(

@@ -66,7 +66,7 @@ interface ActorProbes {
 export interface ProbeResults extends ActorProbes {
   /** The node's own validator; null if it is not staked, or not known yet. */
   readonly validator: OwnValidator | null;
-  /** The parameters at the tip; null if persistence did not respond. */
+  /** The parameters at the tip; null until persistence has responded. */
   readonly params: Params | null;
   readonly stateBytes?: number | undefined;
   readonly skipUpgrades?: readonly number[] | undefined;
@@ -235,7 +235,7 @@ function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean
   return reasons;
 }
 
-function answered<T>(probe: ProbeResult<T>): T | undefined {
+export function answered<T>(probe: ProbeResult<T>): T | undefined {
   return 'answer' in probe ? probe.answer : undefined;
 }
 

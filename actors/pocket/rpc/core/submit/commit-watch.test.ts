@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { CommitWatch, OVERDUE_BLOCKS, type WaitEnd, type Watched } from './commit-watch.ts';
 
@@ -13,7 +13,7 @@ const wallet = fc.record({
   height: fc.integer({ min: 1, max: 20 }),
 });
 
-test('each wait ends once and in time: by its commit, its deadline, a hang-up or too many blocks', () => {
+test('each wait ends once and in time: by its commit, its deadline, a hang-up or too many blocks', async () => {
   const property = fc.property(fc.array(wallet), (wallets) => {
     const clock = new VirtualClock(0);
     let tip = 0;
@@ -41,5 +41,5 @@ test('each wait ends once and in time: by its commit, its deadline, a hang-up or
       assert.ok(atMs <= Math.min(committed, overdue, startMs + waitMs + 100, startMs + hangUpMs + 1_100));
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

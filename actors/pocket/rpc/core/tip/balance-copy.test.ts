@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import fc from 'fast-check';
 import { BalanceTable } from '#actors/pocket/persistence/core/balance-table.ts';
 import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { packBalances } from '#chain/state/balance-list.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { BalanceCopy, BUSY } from './balance-copy.ts';
 
@@ -71,7 +71,7 @@ test('the copy has the balances of the tip or none, however its pages and the bl
     { weight: 1, arbitrary: fc.constantFrom('lose', 'clear') },
     { weight: 4, arbitrary: fc.subarray(WATCHED, { maxLength: 2 }) },
   );
-  const property = fc.asyncProperty(fc.array(step, { minLength: 40, maxLength: 60 }), async (script) => {
+  const property = fc.property(fc.array(step, { minLength: 40, maxLength: 60 }), async (script) => {
     const { steps, commit, check, settle } = start();
     for (const next of script) {
       if (Array.isArray(next)) commit(next);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
 import { isValidMemo } from '#chain/encoding/memo.ts';
 import { encodeTransaction, transactionHash } from '#chain/transactions/transaction.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { toJson } from '../json.ts';
 import { renderIndexed } from '../render.ts';
 import { TransferTemplate } from './transfer-template.ts';
@@ -40,7 +40,7 @@ const outcome = fc.record({
   charges: orAbsent(fc.record({ stateGrowth: upTo(64n), serviceFee: upTo(8n) })),
 });
 
-test('the template of a transfer gives the text of the general rendering', () => {
+test('the template of a transfer gives the text of the general rendering', async () => {
   const template = new TransferTemplate(NETWORK);
   const property = fc.property(transfer, binding, outcome, upTo(40n), (fields, bound, result, fee) => {
     const encoded = encodeTransaction({ ...fields, ...bound });
@@ -54,5 +54,5 @@ test('the template of a transfer gives the text of the general rendering', () =>
     const isPlain = bound.networkId === NETWORK && numbers.every((one) => one < 2n ** 49n);
     if (isPlain || json !== null) assert.equal(json, toJson(renderIndexed(row, fees)));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -90,7 +90,7 @@ async function withNode<T>(schema: string, read: (node: TestNode) => Promise<T>)
 
 const performanceOf = (schema = 'potoroo') =>
   withNode(schema, async (node) => (await node.get('/v1/query/validator_performance')).body);
-const holdingOf = ({ hex }: TestKey, height = 0) => api.post('query/holding', { address: hex, height });
+const holdingOf = ({ hex }: TestKey, height?: number) => api.post('query/holding', { address: hex, height });
 
 test('a chain without blocks has holdings, and no performance yet', async () => {
   assertPokt((await holdingOf(A)).total, FUNDS + STAKE);

@@ -28,7 +28,8 @@ export async function readHolding(database: Database, address: string, height: b
 /** No index leads from an output address to its actors, and only the validators are few enough to search. */
 function selectParts(sql: Sql, address: string, height: bigint) {
   return sql<Parts[]>`
-    select coalesce((select amount from account_at(${address}, ${height})), 0)::text as balance,
+    select coalesce((select amount from pools_at(${height}) where address = ${address}),
+        (select amount from account_at(${address}, ${height})), 0)::text as balance,
       coalesce(sum(value), 0)::text as delegated, coalesce(sum(unbonding), 0)::text as unbonding,
       (select coalesce(sum(staked_amount), 0)::text from (
         select * from actors_of('validator', ${height})

@@ -24,7 +24,7 @@ export class Upgrades {
   });
 
   constructor(app: FastifyInstance) {
-    onUpgrade(app.server, isWebSocketRequest, (request, socket, head) => {
+    onUpgrade(app.server, (request, socket, head) => {
       this.#waiting.set(request, head);
       const response = new ServerResponse(request);
       response.shouldKeepAlive = false;

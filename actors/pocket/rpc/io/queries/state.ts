@@ -2,6 +2,7 @@ import type { StakedActor } from '#api/routes/actors.ts';
 import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { actorOptionsJson, parseActorOptionsJson } from '#chain/state/actor-options.ts';
+import { isAnyPoolAddress } from '#chain/state/pools.ts';
 import type { Param } from '#chain/state/state-values.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { type CursorRange, cutRows } from '../../core/cursor.ts';
@@ -47,12 +48,24 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     return { height, amounts: firstRow(rows).amounts.split(',').map(BigInt) };
   };
 
-  /** Balances at one height; 0 for an address that never received anything. */
-  const balances = async (addresses: readonly string[], height: bigint): Promise<Balances> => {
+  const accountBalances = async (addresses: readonly string[], height: bigint): Promise<Balances> => {
     const copied = memory.copiedBalances(addresses, height);
     if (copied !== null) return copied;
     if (memory.isTip(height)) memory.copy.onMiss();
     return (await readAtTip(fromHex(addresses.join('')), height)) ?? storedBalances(addresses, await resolve(height));
+  };
+
+  const poolsAt = (at: bigint) =>
+    database.query(
+      'pools',
+      (sql) => sql<PoolRecord[]>`select address, name, amount from pools_at(${at}) order by name`,
+    );
+
+  /** The ledger keeps pools apart from accounts. */
+  const withPools = async (addresses: readonly string[], found: Balances): Promise<Balances> => {
+    if (!addresses.some(isAnyPoolAddress)) return found;
+    const pools = new Map((await poolsAt(found.height)).map(({ address, amount }) => [address, BigInt(amount)]));
+    return { height: found.height, amounts: addresses.map((address, at) => pools.get(address) ?? found.amounts[at]!) };
   };
 
   /** All parameters at a stored height, by name, each with the height that set it. */
@@ -68,22 +81,22 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     paramsAt,
     params: async (): Promise<readonly Param[]> => paramsAt(await tip()),
 
-    balances,
+    /** Balances of accounts and pools at one height; 0 for an address that never received anything. */
+    async balances(addresses: readonly string[], height: bigint): Promise<Balances> {
+      return withPools(addresses, await accountBalances(addresses, height));
+    },
 
     /** One balance at a height that is resolved, so 0 is genesis. */
     async balanceAt(address: string, at: bigint): Promise<bigint> {
-      return (await (at === 0n ? storedBalances : balances)([address], at)).amounts[0]!;
+      const found = await (at === 0n ? storedBalances : accountBalances)([address], at);
+      return (await withPools([address], found)).amounts[0]!;
     },
 
     async supply(height: bigint): Promise<{ pools: PoolRecord[]; accounts: bigint }> {
       // The total comes with the balance of any address.
       const known = await readAtTip(new Uint8Array(ADDRESS_BYTES), height);
       const at = known?.height ?? (await resolve(height));
-      const pools = await database.query(
-        'pools',
-        (sql) => sql<PoolRecord[]>`
-        select address, name, amount from pools_at(${at}) order by name`,
-      );
+      const pools = await poolsAt(at);
       if (known !== null) return { pools, accounts: known.total };
       // After an upgrade, persistence takes a while to record the totals of the earlier blocks.
       const sums = await database.query(

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, mock, test } from 'node:test';
-import fc from 'fast-check';
 import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
 import { connect } from '#actors/pocket/persistence/testing/harness.ts';
@@ -21,12 +20,12 @@ import {
   withdrawOf,
 } from '#actors/pocket/utility/testing/holders.ts';
 import { serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
-import { submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
 import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
-import { joinHashes } from '#chain/encoding/hash-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { transactionHash } from '#chain/transactions/transaction.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { addressToBech32, Client, messages } from '#sdk/client.ts';
 import { until } from '#test/support/command.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '#test/support/real-ledger.ts';
@@ -69,9 +68,9 @@ const fromWallets = new Set<string>();
 let hasWallets = false;
 peers.utility.submit = async (body) => {
   const all = submitted(body);
-  const refusals = await ledger.trySubmit(all);
+  const results = await ledger.trySubmit(...all);
   for (const bytes of all) fromWallets.add(toHex(bytes));
-  return { hashes: joinHashes(all.map((bytes) => transactionHash(bytes))), refusals };
+  return submitReply(results);
 };
 const CONFIG = { submit_interval_ms: 0, max_commit_wait_ms: 300_000, idle_timeout_ms: 600_000 };
 const startApi = (own = healthyPeers()) => startNode(own, CONFIG, databases.url, '', NETWORK);
@@ -119,8 +118,8 @@ async function commit(signed: [TestKey, Message][], on = ledger): Promise<void> 
   const all = signed.map(([key, message]) =>
     signedBy(key, message, blocks.length + 1, String(++nonce), MEMOS[nonce % 3]),
   );
-  const refused = (await on.trySubmit(all)).map(({ index }) => index);
-  const accepted = all.filter((_, index) => !refused.includes(index));
+  const results = await on.trySubmit(...all);
+  const accepted = all.filter((_, index) => results[index]!.code === 0);
   hashes.push(...accepted.map((bytes) => toHex(transactionHash(bytes))));
   const awaited = hasWallets && on === ledger && !losesEvents ? accepted : [];
   const waits = awaited.map((bytes) => node.post(broadcastTxCommit.path, { raw_hex_bytes: toHex(bytes) }));
@@ -140,7 +139,7 @@ const act = (actions = ACTIONS) => actions.map((action) => action(++nonce));
 async function compare(transactions = hashes.slice(-ACTIONS.length)): Promise<string> {
   const tip = blocks.length;
   const requests: [string, object][] = [
-    ...[0, tip - 1, tip, tip + 1].flatMap((height): [string, object][] => [
+    ...[undefined, tip - 1, tip, tip + 1].flatMap((height): [string, object][] => [
       ['balance', { address: BOB.hex, height }],
       ['param', { param_name: FEE, height }],
     ]),
@@ -221,7 +220,7 @@ test('random blocks give equal answers across lost events, restarts and a rollba
       blocks.splice(-2);
     },
   ];
-  const draws = fc.sample(fc.shuffledSubarray(ACTIONS), { seed: Number(process.env.SEED ?? 1), numRuns: 8 });
+  const draws = await fc.sample(fc.shuffledSubarray(ACTIONS), { numRuns: 8 });
   for (const incident of incidents) {
     await incident();
     await compare();
@@ -281,7 +280,7 @@ test('a read during a commit shows the block only once it is durable', async () 
     assert.equal(await Promise.race([balance, read(oracle)]), before);
     return { committed, balance };
   });
-  assert.deepEqual((await pending.balance).tip?.amounts, [BigInt(before + 7)]);
+  assert.deepEqual((await pending.balance).tip?.amounts, [BigInt(before) + 7n]);
   await Promise.all([pending.committed, sql.end()]);
 });
 

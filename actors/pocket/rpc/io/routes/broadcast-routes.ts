@@ -15,8 +15,9 @@ export function registerBroadcastRoutes(app: FastifyInstance, { clock, config, p
   /** By message id. p2p reconstructs the tree of a listed message at most once. */
   const trees = new Map<string, () => Promise<{ tree: PlannedTree | null }>>();
   const treeOf = async (id: string): Promise<TreeBroadcasts['tree']> => {
-    const ask = trees.get(id) ?? cached(clock, Number.POSITIVE_INFINITY, () => p2p.ask('plannedTree', { id }));
-    trees.set(id, ask);
+    const ask = trees.getOrInsertComputed(id, () =>
+      cached(clock, Number.POSITIVE_INFINITY, () => p2p.ask('plannedTree', { id })),
+    );
     const { tree } = await ask();
     return tree && { id, ...tree };
   };

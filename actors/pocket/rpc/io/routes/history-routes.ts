@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify';
+import { refusePool } from '#api/refuse-pool.ts';
 import { listBlocks } from '#api/routes/blocks.ts';
 import { listBalances } from '#api/routes/holders/accounts.ts';
 import { listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
@@ -45,9 +46,11 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
   register(app, listAccountTxs, (request) => transactions(request.address, request));
   register(app, listBalanceChanges, (request) => {
     checkTypeFilter(request.type);
+    refusePool(request.address);
     return queries.balanceChanges(request);
   });
   register(app, listBalances, async (request) => {
+    refusePool(request.address);
     if (request.reverse)
       throw new CodedError('INVALID_REQUEST', 'reverse: use /v1/query/balance_changes to read the oldest first');
     const range = cursorRangeOf(request);

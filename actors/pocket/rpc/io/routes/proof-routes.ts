@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type { ProofRequest } from '#actors/pocket/persistence/protocol.ts';
+import { refusePool } from '#api/refuse-pool.ts';
 import * as routes from '#api/routes/proofs.ts';
 import type { ParsedRequestOf } from '#api/routes/route.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
@@ -25,9 +26,10 @@ export function registerProofRoutes(app: FastifyInstance, { persistence }: ApiCo
       return stateProofJson({ tree, key, ...(await persistence.ask('prove', request)) });
     });
 
-  register(app, routes.proveAccount, ({ address, height }) =>
-    prove({ height, tree: 'account', key: fromHex(address) }),
-  );
+  register(app, routes.proveAccount, ({ address, height }) => {
+    refusePool(address);
+    return prove({ height, tree: 'account', key: fromHex(address) });
+  });
   register(app, routes.proveActor, ({ actor_type, address, height }) =>
     prove({ height, tree: ACTOR_KINDS.find(({ name }) => name === actor_type)!.tree, key: fromHex(address) }),
   );

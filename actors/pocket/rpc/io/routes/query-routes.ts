@@ -5,6 +5,7 @@ import { getAccount, getAccountBalances, getAddress, getBalance, getSupply } fro
 import { getRetention } from '#api/routes/node.ts';
 import { getTx, listBlockTxs, listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
+import { isAnyPoolAddress } from '#chain/state/pools.ts';
 import { upokt } from '#chain/transactions/rows/row.ts';
 import { numberRangeOf } from '../../core/cursor.ts';
 import { paginate } from '../../core/paging.ts';
@@ -86,13 +87,13 @@ export function registerAccountRoutes(
       {
         parsePlain: parsePlainAddress,
         fromMemory({ address, height }) {
-          const found = memory.copiedBalances([address], height);
+          const found = isAnyPoolAddress(address) ? null : memory.copiedBalances([address], height);
           return found && render(address, found.amounts[0]!);
         },
       },
     );
   registerBalance(getAccount, (address, amount) => JSON.stringify({ address, coins: [upokt(amount)] }));
-  registerBalance(getBalance, (_, balance) => `{"balance":${balance}}`);
+  registerBalance(getBalance, (_, balance) => `{"balance":"${balance}"}`);
   register(app, getAccountBalances, async (request) => {
     const { height, amounts } = await queries.balances(request.addresses, request.height);
     return { height, balances: request.addresses.map((address, at) => ({ address, amount: String(amounts[at]) })) };

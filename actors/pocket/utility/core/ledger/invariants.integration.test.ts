@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { max } from '#chain/encoding/bigint.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { CodedError } from '#runtime/errors.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../../testing/chain.ts';
 import { genesisText, sendOf, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
@@ -82,9 +82,9 @@ function acceptable(
   return chosen;
 }
 
-test('whatever validators do, no funds are created, the pool holds the stakes, and an active validator remains', () => {
+test('whatever validators do, no funds are created, the pool holds the stakes, and an active validator remains', async () => {
   const seen = { codes: new Set<number>(), burned: 0, removed: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyBlock, { minLength: 5, maxLength: 25 }), (blocks) => {
       const chain = new TestChain(GENESIS);
       for (const { actions, absent: numbers } of blocks) {

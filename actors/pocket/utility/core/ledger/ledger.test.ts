@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { toHex } from '#chain/encoding/hex.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '#chain/state/pools.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { genesisText, NETWORK, send, testKeys } from '../../testing/fixtures.ts';
 import {
   applyBlock,
@@ -174,9 +174,9 @@ function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } 
   return { state, codes };
 }
 
-test('the ledger matches a naive model, and neither creates nor loses funds', () => {
+test('the ledger matches a naive model, and neither creates nor loses funds', async () => {
   let valid = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyState, (plan) => {
       const expected = oracle(plan);
       const run = () => applyBlock(planned(plan), block(plan.sends.map(prepared)), rules);
@@ -210,8 +210,8 @@ test('the ledger matches a naive model, and neither creates nor loses funds', ()
   assert.ok(valid > 50);
 });
 
-test("a proposer's selection always forms a valid block in which every sender pays in full", () => {
-  fc.assert(
+test("a proposer's selection always forms a valid block in which every sender pays in full", async () => {
+  await fc.assert(
     fc.property(anyState, (plan) => {
       const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), blockLimits());
       const { receipts } = applyBlock(planned(plan), block(chosen), rules);

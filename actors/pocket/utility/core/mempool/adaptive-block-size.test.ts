@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { seededRandom } from '#runtime/random.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { AdaptiveBlockSize } from './adaptive-block-size.ts';
 
 test('the block size shrinks when blocks are slow, and grows again', () => {
@@ -69,9 +69,9 @@ function fill(room: AdaptiveBlockSize, blocks: number, timeOf: (size: number) =>
 const healthyMs = (size: number): number => 10 + size / 20;
 const meanOf = (sizes: number[]): number => sizes.reduce((sum, size) => sum + size) / sizes.length;
 
-test('the limit is normal within 50 blocks after any delay or overload, also with batches', () => {
+test('the limit is normal within 50 blocks after any delay or overload, also with batches', async () => {
   const trouble = fc.tuple(fc.nat(60), fc.nat(3_000), fc.constantFrom(1, 2, 5, 30, 1_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(trouble, { maxLength: 3 }), fc.constantFrom(1, 64), (troubles, batch) => {
       const room = new AdaptiveBlockSize();
       for (const [blocks, delayMs, factor] of troubles)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { encodeBody, splitBody } from '#chain/blocks/body.ts';
 import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
 import { TransactionBatch } from '../ledger/batch/transaction-batch.ts';
 import { EntryStore, SPARE_BYTES } from './entry-store.ts';
@@ -16,7 +16,7 @@ const batches = Array.from({ length: 8 }, (_, number) => {
   return new TransactionBatch(splitByteList(list), NETWORK).hash();
 });
 
-test('entries read as if parsed again, and a few of them keep no large batches in memory', () => {
+test('entries read as if parsed again, and a few of them keep no large batches in memory', async () => {
   const runs = fc.array(fc.tuple(fc.nat(63), fc.nat(10)), { minLength: 10 });
   const property = fc.property(runs, (steps) => {
     const store = new EntryStore(NETWORK);
@@ -39,5 +39,5 @@ test('entries read as if parsed again, and a few of them keep no large batches i
     for (const entry of pending.values()) store.remove(entry);
     assert.equal(store.heldBytes, 0);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { packAmounts } from '#chain/state/balance-list.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { actorMessageOf } from '../../testing/chain.ts';
 import { sendOf, type TestKey, testKey } from '../../testing/fixtures.ts';
 import {
@@ -76,7 +76,7 @@ test('limits count weight, leave the last tenth to new senders, and do not apply
   assert.deepEqual(open(9, 9).admit(copies(2, payout(ALICE))), [0, FULL], 'one above the limits is admitted alone');
 });
 
-test("behind any backlog, a block has the oldest transaction and a new sender's, and keeps each sender's order", () => {
+test("behind any backlog, a block has the oldest transaction and a new sender's, and keeps each sender's order", async () => {
   const pool = [ALICE, BOB].flatMap((key) => [
     ...copies(40, transfer(key)),
     ...copies(4, payout(key)),
@@ -110,7 +110,7 @@ test("behind any backlog, a block has the oldest transaction and a new sender's,
       assert.deepEqual(real.lookAhead(limits, 4, new Set()).slice(0, block.length), positions);
     },
   );
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('heavy messages fill a block only while nothing else waits, and new senders leave half to a backlog', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { packAmounts } from '#chain/state/balance-list.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { doubleSign } from '../../testing/chain.ts';
 import { NETWORK, send } from '../../testing/fixtures.ts';
 import { A, ALICE, B, HolderChain, submitOf } from '../../testing/holders.ts';
@@ -16,7 +16,7 @@ import { slotsFilledBy } from '../ledger/slots.ts';
 import { Admission, type Source, type TipView } from './admission.ts';
 import { GossipQueue, MAX_PEER_BYTES } from './gossip-queue.ts';
 
-const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: 15 };
+const RUNS = { numRuns: 15 };
 const LIMITS = { max_transactions: 4, max_bytes: 1e6, max_per_sender: 2 };
 
 const chain = new HolderChain();
@@ -42,7 +42,7 @@ function tipOf(count: number, balance: bigint): TipView {
   return { height: 1n, validators, stakes, balances, groups: groupOverlay(), ...rest };
 }
 
-test('overlapping batches of repeated, rival, damaged and unaffordable transactions break no invariant', () => {
+test('overlapping batches of repeated, rival, damaged and unaffordable transactions break no invariant', async () => {
   const step = fc.record({
     source: fc.constantFrom<Source>('submit', 'gossip', 'journal'),
     batches: fc.array(fc.array(anyBytes, { minLength: 1, maxLength: 6 }), { maxLength: 3 }),
@@ -73,12 +73,12 @@ test('overlapping batches of repeated, rival, damaged and unaffordable transacti
     }
     real.drop(real.page(0, real.size));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
   const expected = ['evidence', 'TX_DUPLICATE', 'TX_MALFORMED', 'SENDER_LIMIT', 'MEMPOOL_FULL', 'INSUFFICIENT_FUNDS'];
   for (const outcome of expected) assert.ok(seen.has(outcome), `no run had ${outcome}`);
 });
 
-test('peers that repeat each other or flood the gossip queue break no invariant', () => {
+test('peers that repeat each other or flood the gossip queue break no invariant', async () => {
   const flood = joinByteList(Array(MAX_PEER_BYTES / 256).fill(Uint8Array.of(1)));
   const anyTransfers = fc.array(fc.constantFrom(...transfers), { maxLength: 4 });
   const step = fc.record({
@@ -104,7 +104,7 @@ test('peers that repeat each other or flood the gossip queue break no invariant'
     assert.ok(queue.isEmpty);
     queue.checkInvariants();
   });
-  fc.assert(property, { ...RUNS, numRuns: 5 });
+  await fc.assert(property, { ...RUNS, numRuns: 5 });
 });
 
 test('a caller that skips admission, or keeps an entry after its removal, is stopped', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { joinHashes } from '#chain/encoding/hash-list.ts';
 import type { Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { doubleSign } from '../../testing/chain.ts';
 import { send, signMessage, testKey } from '../../testing/fixtures.ts';
 import { batchOf } from '../../testing/ledger.ts';
@@ -100,10 +100,10 @@ const anyStep = fc.oneof(
   fc.record({ do: fc.constant('poor' as const), from: fc.nat(2), balance: fc.constantFrom(0n, 10_000n, 20_005n) }),
 );
 
-test("the mempool's accounting matches a plain list for any sequence of operations", () => {
+test("the mempool's accounting matches a plain list for any sequence of operations", async () => {
   const limits = { max_transactions: 12, max_bytes: 2_500, max_per_sender: 5 };
   const fee = 10_000n;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const mempool = new TestMempool(limits);
       let list: { one: PreparedTransaction; cost: bigint }[] = [];

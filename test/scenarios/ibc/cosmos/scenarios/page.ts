@@ -25,22 +25,18 @@ export async function testPage({ network, pairs }: World): Promise<void> {
   if (skip) return console.log(`The part page is skipped. ${skip}`);
   const { links, cosmos } = pairs[0]!;
   const arriving = outbound(links[1].from(cosmos.user));
-  const browser = await launchBrowser();
-  try {
-    const page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
-    page.setDefaultTimeout(WAIT_LIMIT_MS);
-    const errors = collectErrors(page);
-    await withLimit(network, arriving, async () => {
-      await deliver(arriving, 60n);
-      const late = await step('the page follows a transfer to its refund', () => followRefund(page, network, arriving));
-      await step("the page shows it in the account's history and CSV", () => readAccount(page, network, arriving));
-      await step('search finds its packet, its short hash and its voucher', () => searchFor(page, late));
-    });
-    await deliver(homebound(arriving), 60n);
-    assert.deepEqual(errors, []);
-  } finally {
-    await browser.close();
-  }
+  await using browser = await launchBrowser();
+  const page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
+  page.setDefaultTimeout(WAIT_LIMIT_MS);
+  const errors = collectErrors(page);
+  await withLimit(network, arriving, async () => {
+    await deliver(arriving, 60n);
+    const late = await step('the page follows a transfer to its refund', () => followRefund(page, network, arriving));
+    await step("the page shows it in the account's history and CSV", () => readAccount(page, network, arriving));
+    await step('search finds its packet, its short hash and its voucher', () => searchFor(page, late));
+  });
+  await deliver(homebound(arriving), 60n);
+  assert.deepEqual(errors, []);
 }
 
 async function followRefund(page: Page, network: Network, arriving: Leg): Promise<Transfer> {

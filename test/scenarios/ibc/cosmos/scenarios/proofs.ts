@@ -1,10 +1,10 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
 import { compareBytes } from '#chain/encoding/hex.ts';
 import { MerkleProofSchema } from '#chain/gen/ibc/commitment_pb.ts';
 import { CommitmentProofSchema } from '#chain/gen/ibc/ics23_pb.ts';
 import { mutations } from '#chain/ibc/testing/mutations.ts';
 import { provableState, STORE } from '#chain/ibc/testing/provable-state.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { step } from '#test/support/step.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
@@ -26,7 +26,7 @@ export async function testGeneratedProofs(checker: string): Promise<void> {
   await check(`accept # proofs in ${SIZES.length} tries (SEED=${SEED})`, truths, true);
   await check('refuse # false claims', tries.flatMap(falsify), false);
   await check('refuse # proofs of absence that skip a key', tries.flatMap(hideKeys), false);
-  await check('agree on # mutated proofs', truths.flatMap(mutate));
+  await check('agree on # mutated proofs', (await Promise.all(truths.map(mutate))).flat());
 }
 
 function byHash(a: Uint8Array, b: Uint8Array): number {
@@ -75,8 +75,9 @@ function hideKeys(claims: readonly Claim[]): Claim[] {
 }
 
 /** Mutated proofs that still decode. They are re-encoded, because Potoroo accepts only canonical bytes and Go any. */
-function mutate(claim: Claim, index: number): Claim[] {
-  return fc.sample(mutations(claim.proof), { seed: SEED + index, numRuns: MUTATIONS_PER_PROOF }).flatMap((bytes) => {
+async function mutate(claim: Claim, index: number): Promise<Claim[]> {
+  const mutated = await fc.sample(mutations(claim.proof), { seed: SEED + index, numRuns: MUTATIONS_PER_PROOF });
+  return mutated.flatMap((bytes) => {
     try {
       const proof = fromBinary(MerkleProofSchema, bytes, { readUnknownFields: false });
       return proof.proofs.length === 2 ? [{ ...claim, proof: toBinary(MerkleProofSchema, proof) }] : [];

@@ -3,7 +3,7 @@ import { deliver, homebound, type Leg, outbound } from '../leg.ts';
 import type { Route } from '../link.ts';
 import type { Pair, World } from '../world.ts';
 
-/** Tokens travel through two other chains and home again. The second Cosmos chain has ibc-go 8. */
+/** Tokens travel through two other chains and home again. The second Cosmos chain has ibc-go 10. */
 export async function testThirdChain({ pairs, openLink }: World): Promise<void> {
   const [first, second] = pairs as [Pair, Pair];
   for (const [origin, target] of [

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { testGenesis } from '#actors/pocket/persistence/testing/harness.ts';
 import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { genesisJson } from '#chain/genesis/genesis.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 
 const databases = await suiteDatabases();
 
@@ -36,7 +36,7 @@ test('SQL converts addresses as the client does, and refuses mistyped and foreig
         await assert.rejects(convert(text), { code: '22023', message: /^ADDRESS_INVALID/ }, text);
       }
     };
-    await fc.assert(fc.asyncProperty(fc.uint8Array({ minLength: 20, maxLength: 20 }).map(toHex), fc.nat(), converts), {
+    await fc.assert(fc.property(fc.uint8Array({ minLength: 20, maxLength: 20 }).map(toHex), fc.nat(), converts), {
       numRuns: 20,
     });
   }

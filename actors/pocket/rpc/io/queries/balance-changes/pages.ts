@@ -140,7 +140,7 @@ function resolveRange(
 /** The first and the last block that the heights and times select. @throws BLOCK_NOT_FOUND */
 function resolveHeights(request: Request, { latest, at_from_time, at_to_time }: Bounds): [bigint, bigint] {
   const { height, from_height = 0n, to_height, cursor = 0n, from_time_ms, to_time_ms } = request;
-  const last = height || to_height || latest;
+  const last = height ?? to_height ?? latest;
   const first = height === undefined ? from_height : last;
   const highest = [first, last, splitPosition(cursor).height].reduce(max);
   if (highest > latest) throw unknownHeight(highest, latest);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { actorMessageOf, editOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
@@ -19,13 +18,13 @@ import { encodeActor } from '#chain/state/actor.ts';
 import { POOL_DAO, POOL_GATEWAY_STAKE } from '#chain/state/pools.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { decodeTransaction, encodeTransaction, signedPart } from '#chain/transactions/transaction.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { messageAt } from '#wasm/slice-loader.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { ledgerRules } from '../rules.ts';
 import { validatorsByAddress } from '../state-view.ts';
 
-const SEED = Number(process.env.SEED ?? 1);
 const STAKE = 15_000_000_000n;
 const FEE = 10_000n;
 const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
@@ -134,7 +133,7 @@ function stateHash({ state, window }: Branch): string {
   return toHex(sha256(Buffer.concat([...balances, ...actors, Buffer.from(String([...window].sort()))])));
 }
 
-test('the fast path and the general ledger agree on every block of a forking chain', () => {
+test('the fast path and the general ledger agree on every block of a forking chain', async () => {
   const start: Branch = {
     state: {
       accounts: amountsByAddress(genesis.accounts),
@@ -153,7 +152,7 @@ test('the fast path and the general ledger agree on every block of a forking cha
   const seen = new Set<string>();
   const blocks = [{ height: 0n, fast: start, general: start }];
   const earlier: Uint8Array[] = [];
-  for (const { forkDepth, plans } of fc.sample(anyBlock, { seed: SEED, numRuns: 900 })) {
+  for (const { forkDepth, plans } of await fc.sample(anyBlock, { numRuns: 900 })) {
     // Start a new chain periodically, before the poor accounts run out of funds.
     if (blocks.length > 60) blocks.length = 1;
     const parent = blocks.at(-1 - (forkDepth % blocks.length))!;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { NETWORK, send, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { KEPT_BLOCKS, MAX_KEPT_BYTES, RecentTransfers } from './recent-transfers.ts';
 import { TransactionBatch } from './transaction-batch.ts';
 
@@ -22,7 +22,7 @@ function contentOf(batch: TransactionBatch): unknown[] {
   return [others, hashes, replayKeys, parties, lastHeights, terms, batch.signedSlices(plain).gaps];
 }
 
-test('a batch is the same whatever was kept before, including other transfers with the same signatures', () => {
+test('a batch is the same whatever was kept before, including other transfers with the same signatures', async () => {
   const changes = [
     (bytes: Uint8Array, at: number) => bytes.with(at, bytes[at]! ^ 1),
     (bytes: Uint8Array, at: number) => bytes.slice(0, at),
@@ -44,7 +44,7 @@ test('a batch is the same whatever was kept before, including other transfers wi
       batch.keepIn(recent);
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
   assert.ok(recalled > 1_000, `${recalled} transfers were recalled`);
 });
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { activeValidators } from '#chain/consensus/validators.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR, type Actor, NEW_ACTOR } from '#chain/state/actor.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { Ranking } from './ranking.ts';
 
-test('after any changes, a ranking has the votes of the set that the ledger chooses', () => {
+test('after any changes, a ranking has the votes of the set that the ledger chooses', async () => {
   const change = fc.tuple(fc.nat(7), fc.option(fc.bigInt(0n, 4n)));
   const weights = fc.constantFrom('stake' as const, 'validator' as const);
   const property = fc.property(
@@ -32,5 +32,5 @@ test('after any changes, a ranking has the votes of the set that the ledger choo
       }
     },
   );
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  await fc.assert(property);
 });

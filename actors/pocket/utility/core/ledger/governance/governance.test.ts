@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { doubleSign, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
 import {
   changeOf,
@@ -29,6 +28,7 @@ import { checkParamValue } from '#chain/state/param-value.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '#chain/state/params.ts';
 import { POOL_DAO } from '#chain/state/pools.ts';
 import type { GovernanceMessage, Message } from '#chain/transactions/messages.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { dropOutdated } from '../../mempool/admission.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { checkGovernanceMessage } from './messages.ts';
@@ -255,7 +255,7 @@ const anyChange = fc
     return set(name, value === -2n ? type.max : value === -1n ? type.min : value);
   });
 
-test('whatever governance changes, the chain continues and an open claim is paid on the terms of its session', () => {
+test('whatever governance changes, the chain continues and an open claim is paid on the terms of its session', async () => {
   const changes = fc.array(fc.array(anyChange, { maxLength: 3 }), { minLength: 40, maxLength: 40 });
   const property = fc.property(changes, (blocks) => {
     const chain = governed({ proof_request_probability_ppm: '1000000', proposer_percentage_of_fees: '0' }).to(1n);
@@ -283,5 +283,5 @@ test('whatever governance changes, the chain continues and an open claim is paid
     assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount ?? STAKE - 210n, STAKE - 210n);
     assert.deepEqual(chain.do(set('acl_owner', other.hex)), [0]);
   });
-  fc.assert(property, { seed: 35, numRuns: 8 });
+  await fc.assert(property, { seed: 35, numRuns: 8 });
 });

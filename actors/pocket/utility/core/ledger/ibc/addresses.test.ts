@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { upgradeOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import { type Endpoint, escrowAt, linkChains, voucherAt } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
@@ -10,6 +9,7 @@ import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
 import { encodeAck, parseTransferData } from '#chain/ibc/packet.ts';
 import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
 import { POOL_DAO } from '#chain/state/pools.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 
 const REFUSED = encodeAck('IBC_RECEIVER_INVALID');
 const senderOf = ({ data }: Packet) => parseTransferData(data)!.sender;
@@ -46,7 +46,7 @@ test('packets from before and after the switch to version 4 are confirmed, refun
   assert.deepEqual([a.chain.balance(ALICE) - balance, escrowAt(a)], [400n, 200n]);
 });
 
-test('in any order of packets and the switch, exactly the valid receivers are credited and the rest is refunded', () => {
+test('in any order of packets and the switch, exactly the valid receivers are credited and the rest is refunded', async () => {
   const own = toBech32(BOB.hex, 'left');
   /** The receiver, and the first version that credits it. */
   const receivers: [string, number][] = [
@@ -66,7 +66,7 @@ test('in any order of packets and the switch, exactly the valid receivers are cr
   const order = fc.shuffledSubarray(receivers, { minLength: receivers.length });
   const [start, supply] = [a.chain.balance(BOB), a.chain.supply];
   let credited = 0n;
-  for (const [index, batch] of fc.sample(order, 2).entries()) {
+  for (const [index, batch] of (await fc.sample(order, { numRuns: 2 })).entries()) {
     // The packets are sent first, so the rule of the receiving block decides.
     const sent = batch.flatMap(([receiver, since]) =>
       ['upokt', voucherOnB].map((denom) => ({ packet: b.send({ receiver, denom, amount: 1n }), since })),

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import fc from 'fast-check';
 import { createClientOf, escrowAt, withChannel } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { isSparse } from '#chain/encoding/density.ts';
@@ -15,6 +14,7 @@ import { type Packed, pack, packIbcMessage, unpack } from '#chain/ibc/messages.t
 import { encodeAck } from '#chain/ibc/packet.ts';
 import { ifWellFormed } from '#chain/ibc/testing/mutations.ts';
 import { decodeMessage } from '#chain/transactions/message-codecs.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 
 /** Of about 600. */
 const VARIANTS = 120;
@@ -52,7 +52,7 @@ function encodable<T>(encode: (value: T) => Packed): (value: T) => Packed[] {
   };
 }
 
-test('a message that the mempool admits has a result, whatever its fields and its position in the block', () => {
+test('a message that the mempool admits has a result, whatever its fields and its position in the block', async () => {
   const [a, b] = withChannel();
   const [sent, late, incoming] = [
     a.send(),
@@ -71,7 +71,9 @@ test('a message that the mempool admits has a result, whatever its fields and it
   ];
   const { supply } = a.chain;
   const variants = valid.flatMap(changesOf).flatMap(encodable(packIbcMessage)).flatMap(ifWellFormed);
-  const [sample] = fc.sample(fc.shuffledSubarray(variants, { minLength: VARIANTS, maxLength: VARIANTS }), 1);
+  const [sample] = await fc.sample(fc.shuffledSubarray(variants, { minLength: VARIANTS, maxLength: VARIANTS }), {
+    numRuns: 1,
+  });
   const transactions = [...sample!, ...valid].map((one) => ibcOf([one], OWNER));
   // Small blocks, because another message may read a key that this one lacks.
   while (transactions.length > 0) a.chain.do(...transactions.splice(0, 4));

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import fc from 'fast-check';
 import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   createClientOf,
@@ -23,6 +22,7 @@ import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
 import { ifWellFormed, mutations } from '#chain/ibc/testing/mutations.ts';
 import { decodeDenom } from '#chain/ibc/values.ts';
 import { POOL_DAO, POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 
 const SUCCESS = encodeAck(null);
@@ -226,7 +226,7 @@ test('a packet that is sent and settled in one block leaves nothing behind', () 
   assert.deepEqual([codes, a.chain.values.ibc.has(commitmentKey(a, 2n)), escrowAt(a)], [['ok', 'ok'], false, 200n]);
 });
 
-test('mutated messages get a result code and create no tokens', () => {
+test('mutated messages get a result code and create no tokens', async () => {
   const [a, b] = withChannel();
   const [incoming, acked, lost] = [b.send(), a.send({ receiver: 'nobody' }), a.send()];
   b.must(b.update(), b.receive(acked));
@@ -249,11 +249,11 @@ test('mutated messages get a result code and create no tokens', () => {
     for (const code of a.chain.do(...messages.map((message) => ibcOf([message])))) seen.add(code);
     assert.deepEqual([a.chain.supply, poolOf(a), supplyAt(a, voucherAt(a))], [supply, escrowAt(a), 0n]);
   });
-  fc.assert(property, { numRuns: 10, endOnFailure: true });
+  await fc.assert(property, { numRuns: 10, endOnFailure: true });
   assert.ok(seen.has('IBC_PROOF_INVALID') && seen.has('IBC_HEADER_INVALID'), [...seen].join());
 });
 
-test('after any order of transfers, deliveries and timeouts, each escrow equals the supply on the other chain', () => {
+test('after any order of transfers, deliveries and timeouts, each escrow equals the supply on the other chain', async () => {
   const link = withChannel();
   const supplies = link.map(({ chain }) => chain.supply);
   const open: Packet[][] = [[], []];
@@ -293,6 +293,6 @@ test('after any order of transfers, deliveries and timeouts, each escrow equals 
       assert.ok(![...end.chain.values.token.keys()].some((key) => key.startsWith('packet/')));
     }
   });
-  fc.assert(property, { numRuns: 4, endOnFailure: true });
+  await fc.assert(property, { numRuns: 4, endOnFailure: true });
   assert.ok(link.every((end) => escrowAt(end) > 0n));
 });

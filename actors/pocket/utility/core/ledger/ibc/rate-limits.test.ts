@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { isDecodable } from '#actors/pocket/persistence/core/ibc/facts.ts';
 import { changeOf, featureOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import { executionOf, REFERENDUM, submitOf, voteOf } from '#actors/pocket/utility/testing/holders.ts';
@@ -21,6 +20,7 @@ import { availableOf, type Direction, decodeRateLimit, rateLimitAt } from '#chai
 import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
 import { ibcEntryBytes } from '#chain/state/state-size.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '#chain/transactions/message-codecs.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { UndoLog } from '../overlays/undo-log.ts';
 import type { IbcContext } from './context.ts';
 import { IbcOverlay } from './overlay.ts';
@@ -221,7 +221,7 @@ function limiter(max: bigint, windowMs: bigint) {
   };
 }
 
-test('no period of a window has more net flow than the limit, and nothing is refused that fits a window and a slot', () => {
+test('no period of a window has more net flow than the limit, and nothing is refused that fits a window and a slot', async () => {
   const [MAX, WINDOW_MS, SLOT_MS] = [100n, 24_000n, 1_000n];
   const step = fc.record({
     action: fc.constantFrom('receive', 'receive', 'send', 'send', 'delivered', 'delivered', 'refunded', 'set'),
@@ -262,7 +262,7 @@ test('no period of a window has more net flow than the limit, and nothing is ref
       assert.ok(largestNet(1n, WINDOW_MS) <= MAX && largestNet(-1n, WINDOW_MS) <= MAX);
     }
   });
-  fc.assert(property, { seed: 51, numRuns: 200 });
+  await fc.assert(property, { seed: 51, numRuns: 200 });
   assert.equal(outcomes.size, 4);
 });
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { type OptionalFields, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { policyOf, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
@@ -29,6 +28,7 @@ import type { Message } from '#chain/transactions/messages.ts';
 import { evidenceTransaction } from '#chain/transactions/transaction.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { seededRandom } from '#runtime/random.ts';
+import * as fc from '#runtime/testing/fast-check.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
@@ -303,7 +303,7 @@ function lines(rows: readonly (readonly unknown[])[]): string[] {
 }
 
 /** @returns how often each message type had each outcome */
-function compareWithModel(version: 1 | 2 | 4 | 5, numRuns: number): Map<string, number> {
+async function compareWithModel(version: 1 | 2 | 4 | 5, numRuns: number): Promise<Map<string, number>> {
   const seen = new Map<string, number>();
   const genesis = genesisOf(version);
   const run = (seed: bigint): void => {
@@ -321,7 +321,7 @@ function compareWithModel(version: 1 | 2 | 4 | 5, numRuns: number): Map<string, 
       );
     }
   };
-  fc.assert(fc.property(fc.noBias(fc.bigInt(0n, 2n ** 63n)), run), {
+  await fc.assert(fc.property(fc.noBias(fc.bigInt(0n, 2n ** 63n)), run), {
     numRuns,
     endOnFailure: true,
   });
@@ -335,8 +335,8 @@ function requireSeen(seen: ReadonlyMap<string, number>, types: readonly string[]
   assert.deepEqual(missing, [], JSON.stringify([...seen].sort()));
 }
 
-test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', () => {
-  const seen = compareWithModel(5, 6);
+test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', async () => {
+  const seen = await compareWithModel(5, 6);
   const staking = ['Send', 'Stake', 'EditStake', 'Unstake', 'Pause', 'Unpause', 'Delegate', 'Undelegate'];
   const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
@@ -472,13 +472,13 @@ test('it equals the model while a validator is down, up to its slash', () => {
   }
 });
 
-test('in protocol versions 2 and 4 it equals the model too', () => {
+test('in protocol versions 2 and 4 it equals the model too', async () => {
   for (const version of [2, 4] as const)
-    requireSeen(compareWithModel(version, 2), ['Stake', 'Claim', 'ChangeParameter'], ['done']);
+    requireSeen(await compareWithModel(version, 2), ['Stake', 'Claim', 'ChangeParameter'], ['done']);
 });
 
-test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {
-  const seen = compareWithModel(1, 2);
+test('in protocol version 1 it equals the model too, and the later messages make a block invalid', async () => {
+  const seen = await compareWithModel(1, 2);
   requireSeen(seen, ['Stake', 'Claim', 'Proof'], ['done', 'invalid']);
   requireSeen(seen, ['Service', 'RevenueShare', 'Report', 'ChangeParameter', 'memo', 'maxFee'], ['invalid']);
 });

@@ -96,8 +96,7 @@ export function planOf(broken: Readonly<Record<string, boolean>>, apply: () => v
 
 /** Creates the bond if there is none. */
 export function openBond({ bonds }: Book, validator: string): PlainBond {
-  if (!bonds.has(validator)) bonds.set(validator, { tokens: 0n, slashes: [] });
-  return bonds.get(validator)!;
+  return bonds.getOrInsertComputed(validator, () => ({ tokens: 0n, slashes: [] }));
 }
 
 export function positionsWith({ positions }: Book, validator: string): PlainPosition[] {
