@@ -174,8 +174,10 @@ test('a URL that restarts on another chain, or asks for a pause, gets no calls',
       async (request, response) => {
         node.sockets.add(request.socket);
         const { id, method } = JSON.parse(await text(request));
-        if (method === 'eth_gasPrice') node.calls++;
-        if (node.isLimited) return void response.writeHead(429, { 'retry-after': '600' }).end();
+        const isFromClient = method === 'eth_gasPrice';
+        if (isFromClient) node.calls++;
+        // The restart causes a check of every URL. If that were refused, the pause could begin before any client's call.
+        if (isFromClient && node.isLimited) return void response.writeHead(429, { 'retry-after': '600' }).end();
         response.end(JSON.stringify({ jsonrpc: '2.0', id, result: method === 'eth_chainId' ? node.chainId : '0x1' }));
       },
     );
@@ -199,9 +201,12 @@ test('a URL that restarts on another chain, or asks for a pause, gets no calls',
   await Promise.all([...restarted.sockets].map((socket) => socket.closed || once(socket.end(), 'close')));
   Object.assign(limited, { isLimited: true, calls: 0 });
   await until('a refusal', () => call().then(() => limited.calls > 0));
+  // Only a call that picks the restarted URL reveals its chain.
+  await until('its state', () =>
+    call().then(async () => /url_state\{.*wrong_chain/.test(await gateway.metrics.metrics())),
+  );
   for (let i = 0; i < 30; i++) await call();
   assert.deepEqual([restarted.calls, limited.calls], [0, 1]);
-  await until('its state', async () => /url_state\{.*wrong_chain/.test(await gateway.metrics.metrics()));
 });
 
 test('a gateway whose only URL is syncing is not ready, and a failing health_check shows in the state', async (t) => {
