@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { expose } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
-import type { Logger } from 'pino';
 import { afterIo, systemClock } from '../clock.ts';
 import { withCode } from '../errors.ts';
+import type { createLog } from '../logging/logging.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { isWorkerIdle } from './dispatch/hang-probes.ts';
 import { createControl, type Thread } from './serve-control.ts';
@@ -21,7 +21,7 @@ countWasmMemories();
 
 /** What differs between the thread of a node's actor and that of a program's. */
 interface ThreadParts extends Pick<Thread, 'load' | 'meterThread'> {
-  readonly createLog: (start: WorkerStart) => Logger;
+  readonly createLog: typeof createLog;
   /** Called once the actor is ready. */
   readonly started: () => void;
   /** Called once the actor has stopped gracefully. */
@@ -32,7 +32,7 @@ interface ThreadParts extends Pick<Thread, 'load' | 'meterThread'> {
 export function serveThread({ load, meterThread, createLog, started, stopped }: ThreadParts): void {
   const start = workerData as WorkerStart;
   nameThread(start.name);
-  const log = createLog(start);
+  const log = createLog(start.name, start.log, (line) => notify({ notice: 'log', line }));
   const box = new FlightRecorder(start.box, start.names, start.maxHeapMb);
   box.recordTaskId(readTaskStat()?.id ?? 0);
   recordFlushes(box);
@@ -85,7 +85,7 @@ function nameThread(name: string): void {
 }
 
 /** Sends a notice to the supervisor. */
-export function notify(notice: Notice): void {
+function notify(notice: Notice): void {
   parentPort!.postMessage(notice);
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Listener } from '../actor/behaviour.ts';
 import type { Load } from '../actor/serve-control.ts';
+import { createLazyLog } from '../logging/lazy-log.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { ActorPhase, ChildSpec, GroupSpec, Intensity } from '../supervision/child-spec.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
@@ -131,7 +132,7 @@ export class Children {
       router ? { default: router.createDefinition() } : loadActor(own, async () => ({ default: child.actor }));
     entry.thread =
       router || child.actor !== undefined
-        ? new InlineThread(start, options, { load, started: () => undefined })
+        ? new InlineThread(start, options, { load, createLog: createLazyLog, started: () => undefined })
         : workerThreads.create(start, options);
     return entry.thread;
   }

@@ -16,6 +16,7 @@ import {
   strictObject,
   withDefault,
 } from './checks.ts';
+import type { Logger } from './monitoring/types.ts';
 import { MAX_ACTORS } from './registry.ts';
 import { Conversion, hasEmptyClone } from './values/convert.ts';
 
@@ -115,10 +116,17 @@ export const checkChildren = listOf(checkChild);
 
 export const checkAddOptions = strictObject({ name: optional(name), on: anything });
 
+const logger = expect<Logger>('an object with the methods debug, info, warn and error, such as console', (value) =>
+  (['debug', 'info', 'warn', 'error'] as const).every(
+    (level) => typeof (value as Logger | null)?.[level] === 'function',
+  ),
+);
+
 export const checkOptions = strictObject({
   maxRestarts: withDefault(integer(0), 10),
   restartPeriodMs: withDefault(duration, 60_000),
   logLevel: withDefault(oneOf(['debug', 'info', 'warn', 'error', 'silent']), 'warn'),
+  logger: optional(logger),
   on: anything,
   onCrash: optional(callback),
   onLoss: optional(callback),

@@ -14,7 +14,7 @@ export function serveProgram(importModule: ImportModule, keepCode = (): void => 
   });
   serveThread({
     load: (start) => loadActor(start, importModule),
-    createLog: ({ name, log }) => createLazyLog(name, log),
+    createLog: createLazyLog,
     started: () => keepCodeSoon(keepCode),
     stopped: keepCode,
   });

@@ -5,6 +5,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import type { RestartPolicy } from '../supervision/child-spec.ts';
 import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
+import type { Logger } from './monitoring/types.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
 export interface ChildOptions<P extends Protocol = Protocol> {
@@ -44,6 +45,8 @@ export interface SuperviseOptions {
   readonly maxRestarts?: number;
   readonly restartPeriodMs?: number;
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent';
+  /** Receives the lines of `logLevel` and above, in place of standard error. */
+  readonly logger?: Logger;
   /** Handlers of the actors' events on this thread. Create them with `listen`. */
   readonly on?: Readonly<Record<string, Listener<Protocol>>>;
   onCrash?(crash: { name: string; error: CodedError; willRestart: boolean }): unknown;

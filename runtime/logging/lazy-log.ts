@@ -7,10 +7,10 @@ const LEVELS: readonly PropertyKey[] = ['trace', 'debug', 'info', 'warn', 'error
  * A logger that is created for its first line. Most threads of a program never log, and loading pino would take a
  * fifth of their start.
  */
-export function createLazyLog(actor: string, options: LogOptions): Logger {
+export function createLazyLog(actor: string, options: LogOptions, forward?: (line: string) => void): Logger {
   const disabled = LEVELS.slice(0, LEVELS.indexOf(options.level));
   let log: Logger | undefined;
-  const open = (): Logger => (log ??= createLog(actor, options));
+  const open = (): Logger => (log ??= createLog(actor, options, forward));
   return new Proxy({} as Logger, {
     get(_, key) {
       if (log === undefined && disabled.includes(key)) return ignore;

@@ -1,5 +1,6 @@
 import { type Logger, pino } from 'pino';
 import { type LogDestination, openLog } from './destination.ts';
+import { forwardedLog } from './log-forwarder.ts';
 import { printable } from './printable.ts';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'silent';
@@ -19,8 +20,13 @@ const LEVEL = /^\{"level":"(\w+)"/;
 
 const destinations = new WeakMap<Logger, LogDestination>();
 
-/** Creates the logger of one thread. */
-export function createLog(actor: string, { level, file }: LogOptions): Logger {
+/** Creates the logger of one thread. @param forward takes a line to the main thread, if the options have a `forwarder` */
+export function createLog(
+  actor: string,
+  { level, file, forwarder }: LogOptions,
+  forward?: (line: string) => void,
+): Logger {
+  if (forwarder && forward) return logTo(actor, level, forwardedLog(forwarder, forward));
   const destination = openLog(file, (lines) => reportLoss(log, lines));
   const log: Logger = logTo(actor, level, { write: (line) => destination.write(line, LEVEL.exec(line)![1]!) });
   destinations.set(log, destination);

@@ -18,7 +18,7 @@ const MAX_CHARACTERS = 10_000;
 /** The key in a wrapper's data. */
 const WRAPPED = 'potoroo.error';
 
-const CLASSES = [
+export const ERROR_CLASSES = [
   CodedError,
   AggregateError,
   EvalError,
@@ -34,7 +34,7 @@ const CLASSES = [
 type Field = { value: Packed } | { error: number } | { list: Field[] };
 
 interface Description {
-  /** The index in CLASSES. */
+  /** The index in ERROR_CLASSES. */
   readonly kind: number;
   readonly fields: [key: string, isEnumerable: boolean, field: Field][];
 }
@@ -56,7 +56,7 @@ export function unwrapError(error: CodedError): CodedError {
   const descriptions = unpackValue(error.data[WRAPPED]) as Description[];
   const root = new CodedError(error.code, error.message);
   const errors = descriptions.map(({ kind }, at) =>
-    at === 0 ? root : Object.setPrototypeOf(new Error(), (CLASSES[kind] ?? Error).prototype),
+    at === 0 ? root : Object.setPrototypeOf(new Error(), (ERROR_CLASSES[kind] ?? Error).prototype),
   );
   const restore = (field: Field): unknown => {
     if ('list' in field) return field.list.map(restore);
@@ -142,7 +142,7 @@ class Describer {
         (key === 'data' ? attempt(() => this.#partOf(error)) : undefined);
       if (field) fields.push([key, isEnumerable(key), field]);
     }
-    return { kind: CLASSES.findIndex((kind) => error instanceof kind), fields };
+    return { kind: ERROR_CLASSES.findIndex((kind) => error instanceof kind), fields };
   }
 
   /** The fields of a coded error are in its `data`, so each of them is left out by itself. */

@@ -4,9 +4,13 @@ import { createRecorderMemory, FlightRecorder } from '../../actor/vitals/flight-
 import { LoopDelay } from '../../actor/vitals/loop-delay.ts';
 import { afterIo, type Clock, systemClock } from '../../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../../errors.ts';
-import { createLog, type LogLevel } from '../../logging/logging.ts';
+import type { createLog, LogLevel } from '../../logging/logging.ts';
 import { ControlCalls } from './control-calls.ts';
 import type { ActorThread, Death, ThreadOptions, ThreadStart } from './thread.ts';
+
+interface InlineEntry extends Pick<Thread, 'load' | 'started' | 'meterThread'> {
+  readonly createLog: typeof createLog;
+}
 
 /**
  * Runs an actor on the supervisor's own thread, for tests. Nothing can interrupt it there, so every end is a
@@ -29,10 +33,10 @@ export class InlineThread implements ActorThread {
   #ending: Promise<void> | undefined;
   #hasEnded = false;
 
-  constructor(given: ThreadStart, options: ThreadOptions, entry: Pick<Thread, 'load' | 'started' | 'meterThread'>) {
+  constructor(given: ThreadStart, options: ThreadOptions, entry: InlineEntry) {
     // A worker gets a copy too.
     const start = structuredClone({ ...given, box: this.box });
-    const log = createLog(start.name, start.log);
+    const log = entry.createLog(start.name, start.log, (line) => options.onNotice({ notice: 'log', line }));
     const clock: Clock = { ...systemClock, after: (delayMs, callback) => this.#after(delayMs, callback) };
     this.died = new Promise((resolve) => (this.#die = resolve));
     this.#calls = new ControlCalls(start.name, options.clock, this.died);

@@ -5,6 +5,7 @@
 import { runCommandLine } from '#cli/run.ts';
 import type { Load } from '#runtime/actor/serve-control.ts';
 import { meterThread } from '#runtime/actor/vitals/node-meters.ts';
+import { createLog } from '#runtime/logging/logging.ts';
 import { InlineThread } from '#runtime/supervision/threads/inline-thread.ts';
 import { workerThreads } from '#runtime/supervision/threads/thread.ts';
 
@@ -15,6 +16,7 @@ export async function runOnOneThread(actors: Readonly<Record<string, Load>>, kee
     new InlineThread(start, options, {
       load: actors[start.name]!,
       meterThread,
+      createLog,
       started() {
         // When rpc is ready, the code that starts a node has been compiled.
         if (isCodeKept || start.name !== 'rpc') return;
