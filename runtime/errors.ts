@@ -118,6 +118,7 @@ export const RUNTIME_ERRORS = {
   ADDRESS_SPACE_LIMIT:
     'The process cannot reserve enough virtual memory. WebAssembly reserves 128 GB, and uses little of it. Remove the limit (`ulimit -v`, `LimitAS=`).',
   BIND_TIMEOUT: 'A thread did not acknowledge a new connection from another thread.',
+  CALL_CYCLE: 'A method called a handle whose object is waiting for that method, so the call could never begin.',
   CONTROL_TIMEOUT: 'An actor did not load, start, connect or become ready in time.',
   ERR_WORKER_OUT_OF_MEMORY: 'An actor was restarted because its heap exceeded supervision.max_heap_mb.',
   FAULT_INJECTED: 'An operator injected a fault to test the restart of an actor.',
@@ -132,6 +133,14 @@ export const RUNTIME_ERRORS = {
     'An actor crashed too often in a short time, so the node exits. The message names the last cause.',
   PROFILE_FAILED:
     'A CPU profile could not be recorded, because another is running, or the thread crashed or is blocked in a system call. The message says which.',
+  STATE_TOO_NEW:
+    'A keyed object or its file was saved by a newer version of its class or of the library. Run that version.',
+  STATE_UNSUPPORTED:
+    'A field of a keyed object cannot be saved. Keep plain data in it, or list it in `static transient`.',
+  STORE_FAILED:
+    'The file of keyed objects cannot be opened, read or written. The message has the cause, such as a full disk or damage.',
+  STORE_IN_USE:
+    'Another handle or process owns the file of keyed objects. Dispose of that handle, or stop that process.',
   SUPERVISOR_FAILED: 'The main thread failed, so the node exits.',
   SUPERVISOR_STOPPED: 'The actors are stopping or have stopped.',
   INSTALLATION_CHANGED:

@@ -17,6 +17,7 @@ export function specOf(child: CheckedChild, name: string): ChildSpec {
     config: child.config,
     protocolName: child.protocol.name,
     pool: pool && name,
+    isSpawned: child.owner !== undefined,
     handlerLimit: { limitMs: handlerTimeoutMs ?? OVERDUE_MS, from: handlerTimeoutMs ? 'start' : 'deadline' },
   };
   const spec: ChildSpec = {

@@ -54,6 +54,8 @@ export interface Entry {
 interface Parts {
   readonly intensity: Intensity;
   readonly callbacks: Callbacks;
+  /** True if the threads do not keep the process alive. */
+  readonly isBackground: boolean;
 }
 
 export class Children {
@@ -134,6 +136,7 @@ export class Children {
       router || child.actor !== undefined
         ? new InlineThread(start, options, { load, createLog: createLazyLog, started: () => undefined })
         : workerThreads.create(start, options);
+    if (this.#parts.isBackground) entry.thread.unref?.();
     return entry.thread;
   }
 
@@ -162,7 +165,7 @@ export class Children {
       Object.defineProperty(this.main.on, name, { value: callbacks.listener(protocol, listener), configurable: true });
       addDependency(this.mainMember, 'listens', member);
     }
-    const router = pool && new Router(member, this.registry);
+    const router = pool && new Router(member, this.registry, child.owner);
     this.#entries.set(name, { name, member, options: child, router, commands: new SerialQueue(), phase: 'down' });
     return specOf(child, name);
   }

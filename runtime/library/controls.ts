@@ -11,6 +11,9 @@ import { integer, invalidSpec } from './checks.ts';
 import type { Children, Entry } from './children.ts';
 import type { Coordinator } from './coordinator.ts';
 import { checkAddOptions, checkChild, checkSize, listenersCheck } from './schemas.ts';
+import { rejectForCaller } from './spawn/caller-errors.ts';
+import type { Kind } from './spawn/owner/options.ts';
+import { ModuleSpawner } from './spawn/owner/spawner.ts';
 import type { ChildStatus, DisposableSystem, InstanceStatus } from './system-types.ts';
 import { throwUnwrapped } from './values/errors.ts';
 
@@ -33,10 +36,12 @@ export function controlsOf({
   keepCode,
 }: Parts): DisposableSystem {
   const restarts = new SerialQueue();
+  const status = (): ChildStatus[] => statusOf(children, supervisor.status());
+  const spawner = new ModuleSpawner({ supervisor, coordinator, children, status });
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     callbacks.stopCalled();
-    stopping ??= coordinator.stopAll(() => supervisor.stop()).finally(keepCode);
+    stopping ??= coordinator.stopAll(() => spawner.stopAll().then(() => supervisor.stop())).finally(keepCode);
     return stopping;
   };
   const requireRunning = (): void => {
@@ -47,6 +52,7 @@ export function controlsOf({
   const command = async (actor: Protocol | string, work: (entry: Entry) => Promise<void>): Promise<void> => {
     requireRunning();
     const entry = requireEntry(children.all, actor);
+    if (entry.options.owner) throw invalidSpec(`${entry.name} was spawned. Resize or stop it with control(handle).`);
     await entry.commands.run(() => {
       requireRunning();
       return work(
@@ -60,9 +66,17 @@ export function controlsOf({
   /** These also wait for each other, because they may affect dependents. */
   const inTurn = (work: (entry: Entry) => Promise<void>) => (actor: Protocol | string) =>
     restarts.run(() => command(actor, work));
+  const spawn =
+    (kind: Kind) =>
+    async (module: unknown, options: unknown = {}) => {
+      requireRunning();
+      return spawner.spawn(kind, module, options).catch(rejectForCaller) as Promise<never>;
+    };
   return {
     peer: (protocol) => sender.peer(protocol),
-    status: () => statusOf(children, supervisor.status()),
+    status,
+    spawn: spawn('spawn'),
+    spawnKeyed: spawn('spawnKeyed'),
     restartActor: inTurn(({ name }) => supervisor.restart(name)),
     startActor: inTurn(({ name }) => supervisor.startActor(name)),
     stopActor: inTurn((entry) => coordinator.stopOne(entry, () => supervisor.stopActor(entry.name))),

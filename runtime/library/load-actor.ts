@@ -23,6 +23,8 @@ export interface ActorSetup {
   readonly protocolName: string;
   /** The name of its pool, if it is an instance. */
   readonly pool: string | undefined;
+  /** True if its module is an ordinary one, which `spawn` has started. */
+  readonly isSpawned: boolean;
   readonly handlerLimit: HandlerLimit;
 }
 

@@ -17,17 +17,19 @@ import {
   withDefault,
 } from './checks.ts';
 import type { Logger } from './monitoring/types.ts';
+import type { PoolOwner } from './pool/router.ts';
 import { MAX_ACTORS } from './registry.ts';
 import { Conversion, hasEmptyClone } from './values/convert.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
 export const MAX_DURATION_MS = 86_400_000;
 export const SHUTDOWN_MS = 5_000;
-const duration = integer(1, MAX_DURATION_MS);
+export const duration = integer(1, MAX_DURATION_MS);
 const callback = expect('a function', (value) => typeof value === 'function');
 const strings = listOf(expect<string>('a string', (value) => typeof value === 'string'));
 /** For a value that has a check of its own, later. */
-const anything: Check<unknown> = (value) => value;
+export const anything: Check<unknown> = (value) => value;
+export const boolean = expect<boolean>('true or false', (value) => typeof value === 'boolean');
 
 const message = object({ lane: oneOf(LANES) }, 'the result of message()');
 const request = object({ lane: oneOf(LANES), timeoutMs: duration }, 'the result of request()');
@@ -76,8 +78,10 @@ const url = expect<string>("a URL, such as import.meta.resolve('./actor.js'), or
   URL.canParse(value as string),
 );
 
+export const checkModule: Check<string> = (value, path) => url(moduleUrlOf(value), path);
+
 /** Unlike a message, it may have handles. It is kept if possible, because a restart sees the program's changes to it. */
-const config: Check<unknown> = (value, path) => {
+export const checkConfig: Check<unknown> = (value, path) => {
   const conversion = attempt(() => new Conversion(value, hasEmptyClone));
   const data = conversion?.hasConverted ? conversion.result : value;
   return expect('data that structuredClone() can copy', isCloneable)(data, path);
@@ -92,15 +96,12 @@ const pool = strictObject({
 
 export const checkChild = strictObject({
   protocol,
-  module: optional((value, path) => url(moduleUrlOf(value), path)),
+  module: optional(checkModule),
   actor: anything,
-  config,
+  config: checkConfig,
   pool: optional(pool),
   restart: withDefault(oneOf(['permanent', 'transient', 'temporary']), 'permanent'),
-  failsAlone: withDefault(
-    expect<boolean>('true or false', (value) => typeof value === 'boolean'),
-    false,
-  ),
+  failsAlone: withDefault(boolean, false),
   dependents: withDefault(strings, []),
   startTimeoutMs: withDefault(duration, 30_000),
   shutdownMs: withDefault(duration, SHUTDOWN_MS),
@@ -110,7 +111,8 @@ export const checkChild = strictObject({
   maxExternalMb: withDefault(integer(32), 1_024),
 });
 
-export type CheckedChild = ReturnType<typeof checkChild>;
+/** `owner` is present for a spawned module. */
+export type CheckedChild = ReturnType<typeof checkChild> & { readonly owner?: PoolOwner };
 
 export const checkChildren = listOf(checkChild);
 
@@ -122,15 +124,16 @@ const logger = expect<Logger>('an object with the methods debug, info, warn and 
   ),
 );
 
-export const checkOptions = strictObject({
+/** The options that `spawn` shares with `supervise`. */
+export const SUPERVISOR_OPTIONS = {
   maxRestarts: withDefault(integer(0), 10),
   restartPeriodMs: withDefault(duration, 60_000),
   logLevel: withDefault(oneOf(['debug', 'info', 'warn', 'error', 'silent']), 'warn'),
   logger: optional(logger),
-  on: anything,
   onCrash: optional(callback),
-  onLoss: optional(callback),
-});
+};
+
+export const checkOptions = strictObject({ ...SUPERVISOR_OPTIONS, on: anything, onLoss: optional(callback) });
 
 function isCloneable(value: unknown): boolean {
   try {

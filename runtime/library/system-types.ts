@@ -6,6 +6,7 @@ import type { RestartPolicy } from '../supervision/child-spec.ts';
 import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
 import type { Logger } from './monitoring/types.ts';
+import type { Spawner } from './spawn/types.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
 export interface ChildOptions<P extends Protocol = Protocol> {
@@ -102,7 +103,9 @@ export interface ActorSystem {
 }
 
 /** `Symbol.asyncDispose`, looked up by name so that the types compile with a `lib` that lacks it. */
-type AsyncDisposeKey = SymbolConstructor extends { readonly asyncDispose: infer Key extends symbol } ? Key : never;
+export type AsyncDisposeKey = SymbolConstructor extends { readonly asyncDispose: infer Key extends symbol }
+  ? Key
+  : never;
 
-/** `await using` calls its `stop`. The method is not in `ActorSystem`, which a program may implement itself. */
-export type DisposableSystem = ActorSystem & Record<AsyncDisposeKey, () => Promise<void>>;
+/** `await using` calls its `stop`. These methods are not in `ActorSystem`, which a program may implement itself. */
+export type DisposableSystem = ActorSystem & Spawner & Record<AsyncDisposeKey, () => Promise<void>>;

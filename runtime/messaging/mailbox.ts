@@ -2,10 +2,13 @@ import type { Clock } from '../clock.ts';
 import { Queue } from '../util/queue.ts';
 import { LANES, type Lane } from './protocol.ts';
 import type { Scheduler } from './scheduler.ts';
+import { Turns } from './turns.ts';
 
 /** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
 export interface MailboxEntry {
   readonly lane: Lane;
+  /** See `Routing`. Its wait for the turn takes no place in the lane. */
+  readonly turn?: string | undefined;
   run(nowMs: number): Promise<void> | undefined;
 }
 
@@ -39,6 +42,7 @@ export class Mailbox {
     bulk: newLane(),
   };
   readonly #byPriority = LANES.map((lane) => this.#lanes[lane]);
+  readonly #turns = new Turns<MailboxEntry>();
   readonly #scheduler: Scheduler;
   readonly #turnTask = (): void => this.#turn();
   readonly #clock: Clock;
@@ -144,13 +148,25 @@ export class Mailbox {
   #serve(letter: MailboxEntry, nowMs: number): void {
     this.#size--;
     this.#served++;
+    const { turn } = letter;
+    if (turn !== undefined && !this.#turns.admit(turn, letter)) return;
     const pending = letter.run(nowMs);
-    if (!pending) return;
+    if (!pending) {
+      this.#passTurn(turn);
+      return;
+    }
+    if (turn !== undefined) this.#turns.hold(turn, letter);
     this.#lanes[letter.lane].busy++;
     const done = (): void => {
       this.#lanes[letter.lane].busy--;
+      this.#passTurn(turn);
       if (this.depth(letter.lane) > 0) this.#wake();
     };
     pending.then(done, done);
+  }
+
+  #passTurn(turn: string | undefined): void {
+    const next = turn === undefined ? undefined : this.#turns.pass(turn);
+    if (next !== undefined) this.put(next);
   }
 }

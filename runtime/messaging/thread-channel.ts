@@ -102,6 +102,10 @@ class ThreadChannel implements Channel, Pollable {
     }
   }
 
+  unref(): void {
+    this.#port.unref();
+  }
+
   close(): void {
     this.#port.close();
   }

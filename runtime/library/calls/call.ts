@@ -2,7 +2,7 @@
 import type { CodedError } from '../../errors.ts';
 import type { Outgoing, PendingAsk } from '../../messaging/link.ts';
 import type { Lane } from '../../messaging/protocol.ts';
-import { estimateSize, MovedBody, type Op, type Routing } from '../../messaging/wire.ts';
+import { estimateSize, MovedBody, OP, type Op, type Routing } from '../../messaging/wire.ts';
 import { isTransferred, type Packed } from '../values/values.ts';
 
 export type Body = Packed | MovedBody;
@@ -25,7 +25,13 @@ export class Call implements Outgoing, PendingAsk {
   trace = '';
   routing: Routing | undefined = undefined;
   signal: AbortSignal | undefined = undefined;
-  /** Both are infinite for a one-way message. */
+  /** If true, the signal of a call to a pool has no effect once the call has begun. */
+  isSignalOnlySkip = false;
+  /** The instance of a pool that must get it, if it is not free to choose. */
+  boundTo: string | undefined = undefined;
+  /** The instance to which a pool has last offered it. */
+  offeredTo = '';
+  /** Both are infinite for a one-way message, and for a request that may wait without a limit. */
   timeoutMs = Infinity;
   deadlineMs = Infinity;
   /** Its key while it waits in an outbox. */
@@ -42,6 +48,10 @@ export class Call implements Outgoing, PendingAsk {
     this.weight = estimateSize(body);
     this.caller = caller;
     this.#body = body;
+  }
+
+  get isRequest(): boolean {
+    return this.op === OP.ask;
   }
 
   get canBeSent(): boolean {

@@ -21,6 +21,7 @@ export interface ConnectionEvents {
   changed(connection: Connection): void;
   /** It holds a further message, of this size if that is large. */
   grew(bytes: number): void;
+  noted(connection: Connection, id: number, body: unknown): void;
 }
 
 /** One end of a link, which counts its messages in the tallies. */
@@ -76,6 +77,10 @@ export class Connection implements LinkObserver {
     this.#received.finish(id === 0 ? KIND.oneWay : KIND.request);
     ring(this.member.bell);
     if (id === 0) this.#order.finished(lane);
+  }
+
+  noted(id: number, body: unknown): void {
+    this.#events.noted(this, id, body);
   }
 
   changed(): void {

@@ -26,6 +26,14 @@ export interface LocalPools {
   routeTo(connection: Connection): Route;
 }
 
+/** Follows the peers of an endpoint. */
+export interface PeerListener {
+  /** See `Link.note`. */
+  noted(peer: string, id: number, body: unknown): void;
+  /** Its thread has ended, all that it sent has arrived, and its requests have failed. @param crash absent after a stop */
+  disconnected(peer: string, crash: Error | undefined): void;
+}
+
 /** One incarnation's side of all its links: who its peers are, what it has sent them, and what it has received. */
 export class Endpoint implements Layer {
   readonly host: LayerHost;
@@ -36,6 +44,7 @@ export class Endpoint implements Layer {
   readonly watchers = new Set<() => void>();
   /** Undefined on any other thread than the supervisor's. */
   readonly localPools: LocalPools | undefined;
+  listener: PeerListener | undefined;
   readonly #connections = new Map<string, Connection>();
   readonly #outboxes = new Map<Member, Outbox>();
   /** By the name of the actor or pool. */
@@ -48,6 +57,7 @@ export class Endpoint implements Layer {
       this.changed();
     },
     grew: (bytes) => this.#allowance.grew(bytes),
+    noted: ({ member }, id, body) => this.listener?.noted(member.protocol.name, id, body),
   };
 
   constructor(host: LayerHost, registry: Registry, localPools?: LocalPools) {
@@ -76,7 +86,9 @@ export class Endpoint implements Layer {
     return this.#orders.get(name) ?? this.#orders.getOrInsert(name, new ReplyOrder(this.host.clock, this.host.mailbox));
   }
 
-  linked(link: Link, { peer, incarnation, owner, listener, attachment }: Binding): void {
+  linked(link: Link, { peer, incarnation, channel, owner, listener, attachment }: Binding): void {
+    // The supervisor decides whether the process stays alive.
+    channel.unref?.();
     // A link that broke between two live actors has no news.
     this.#disconnect(peer, undefined);
     this.#forgetRemoved();
@@ -166,6 +178,7 @@ export class Endpoint implements Layer {
     connection.sent.markRecalled();
     ring(member.bell);
     for (const request of pending) if (!recalled.has(request)) request.reject(interrupted(code, peer, true, crash));
+    this.listener?.disconnected(peer, crash);
   }
 
   #forgetRemoved(): void {

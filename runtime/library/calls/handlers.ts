@@ -1,7 +1,6 @@
 /** Adapts a program's handlers to those of the runtime, which carry packed values. */
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import type { Envelope } from '../../actor/behaviour.ts';
-import type { Handler } from '../../actor/dispatch/dispatcher.ts';
 import { unpackValue } from '../values/values.ts';
 
 const inHandler = new AsyncLocalStorage<true>();
@@ -12,25 +11,27 @@ export function isInHandler(): boolean {
 }
 
 /** What becomes of a handler's result and of its error. */
-export interface Endings {
-  returned(result: unknown, type: string, envelope: Envelope): unknown;
-  threw(error: unknown, envelope: Envelope): unknown;
+export interface Endings<E = Envelope> {
+  returned(result: unknown, type: string, envelope: E): unknown;
+  threw(error: unknown, envelope: E): unknown;
 }
+
+type Handler<E> = (body: object, envelope: E) => unknown;
 
 /**
  * @param declared the messages by name. Those without a handler are left out.
  * @param owner the object whose methods are the handlers
  */
-export function adaptHandlers(
+export function adaptHandlers<E = Envelope>(
   declared: object,
   owner: object | undefined,
-  { returned, threw }: Endings,
-): Record<string, Handler> {
-  const methods = (owner ?? {}) as Record<string, Handler>;
+  { returned, threw }: Endings<E>,
+): Record<string, Handler<E>> {
+  const methods = (owner ?? {}) as Record<string, Handler<E>>;
   // Each handler begins in this context, and what it enters ends with it.
   const scope = inHandler.run(true, () => new AsyncResource('PotorooHandler'));
   const adapt =
-    (type: string): Handler =>
+    (type: string): Handler<E> =>
     (body, envelope) => {
       try {
         const result = scope.runInAsyncScope(methods[type]!, methods, unpackValue(body) as object, envelope);

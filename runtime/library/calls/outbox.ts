@@ -169,14 +169,14 @@ export class Outbox {
 
   #count(call: Call, change: 1 | -1): void {
     this.#backlogBytes += change * call.weight;
-    const isRequest = call.deadlineMs !== Infinity;
+    const { isRequest } = call;
     if (isRequest) this.#requests += change;
     countBacklog(this.#options.from, this.to, isRequest ? KIND.request : KIND.oneWay, change);
     if (change < 0) ring(this.to.bell);
   }
 
   #fail(calls: readonly Call[], code: string, createError: () => CodedError): void {
-    const requests = calls.filter(({ deadlineMs }) => deadlineMs !== Infinity);
+    const requests = calls.filter(({ isRequest }) => isRequest);
     for (const call of requests) call.reject(createError());
     const count = calls.length - requests.length;
     const { from, onLoss } = this.#options;

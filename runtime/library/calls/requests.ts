@@ -4,6 +4,7 @@ import type { Handler } from '../../actor/dispatch/dispatcher.ts';
 import { findMember, MAIN, MAX_VALUE_BYTES, type Registry } from '../registry.ts';
 import { throwWrapped } from '../values/errors.ts';
 import { packBody } from '../values/values.ts';
+import { Claim } from './claim.ts';
 import type { Endpoint } from './endpoint.ts';
 import { asBegun } from './failures.ts';
 import type { Endings } from './handlers.ts';
@@ -22,14 +23,9 @@ export function skippingRevoked(
     (handler: Handler): Handler =>
     (body, outer, routing) => {
       const ticket = routing?.ticket ?? 0;
-      const envelope = new RequestEnvelope(
-        isInstance ? routing?.origin || MAIN : outer.from,
-        outer,
-        ticket,
-        host.clock,
-      );
-      const mayBegin = ticket === 0 || RequestEnvelope.begin(envelope, findMember(registry, outer.from)?.tickets);
-      return mayBegin ? handler(body, envelope) : [];
+      const claim = new Claim(host.clock);
+      if (ticket !== 0 && !claim.begin(findMember(registry, outer.from)?.tickets, ticket)) return [];
+      return handler(body, new RequestEnvelope(isInstance ? routing?.origin || MAIN : outer.from, outer, claim));
     };
   return Object.fromEntries(Object.entries(handlers).map(([type, handler]) => [type, wrap(handler) as never]));
 }

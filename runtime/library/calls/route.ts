@@ -46,7 +46,7 @@ export class LinkRoute implements Route {
   post(call: Call, isNew: boolean): boolean {
     const { connection } = this;
     const isIdle = isNew && call.hasBuffers && connection.sent.hasFinished();
-    const isRequest = call.deadlineMs !== Infinity;
+    const { isRequest } = call;
     if (!connection.accept(isRequest ? KIND.request : KIND.oneWay)) return false;
     this.#kept[LANES.indexOf(call.lane)]!.push(call);
     connection.post(call, call.lendBody(isIdle), isRequest ? call : undefined);

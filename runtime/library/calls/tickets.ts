@@ -6,7 +6,7 @@
 import { systemClock } from '../../clock.ts';
 
 /** The most tickets that a sender has at once. */
-const MAX_TICKETS = 8_192;
+export const MAX_TICKETS = 8_192;
 /** A cell holds the serial number of its ticket, which is negated by the claim. After it, the numbers begin again. */
 const MAX_SERIAL = 2 ** 30;
 const LAST_SERIAL = MAX_TICKETS;
@@ -66,6 +66,11 @@ export class Tickets {
 export function claimTicket(cells: Int32Array, ticket: number): boolean {
   const serial = serialOf(ticket);
   return Atomics.compareExchange(cells, ticket % MAX_TICKETS, serial, -serial) === serial;
+}
+
+/** True until the ticket is claimed, revoked or released. */
+export function isIssued(cells: Int32Array, ticket: number): boolean {
+  return Atomics.load(cells, ticket % MAX_TICKETS) === serialOf(ticket);
 }
 
 /** For a ticket that was claimed. */

@@ -22,6 +22,8 @@ const MAX_AHEAD = 63;
 
 export interface Job<J extends Job<J>> extends Listed<J> {
   readonly key: number;
+  /** The position of the instance that must get it. Any may, if the pool has no such instance. */
+  readonly position?: number | undefined;
   /** False if it must be offered only to an instance that is free. */
   readonly mayGoAhead: boolean;
   /** True once its body has left with an offer, which then cannot be revoked. */
@@ -64,6 +66,8 @@ interface WorkerState<J> {
 }
 
 export class JobQueue<J extends Job<J>> {
+  /** Only this many instances get the jobs that any may take. */
+  sharedAmong = Infinity;
   readonly #tickets: Tickets;
   readonly #shared = new OrderedList<J>();
   /** By the position of the instance. */
@@ -103,14 +107,19 @@ export class JobQueue<J extends Job<J>> {
   }
 
   add(job: J): void {
-    const keyed = job.key === NO_KEY ? undefined : this.#keyed[bucketOf(job.key, this.#keyed.length)];
+    const keyed = isMovable(job) ? undefined : this.#keyed[job.position ?? bucketOf(job.key, this.#keyed.length)];
     // Before the first instances, jobs with a key wait among the others.
     (keyed ?? this.#shared).insert(job);
   }
 
+  /** Returns false if the job has begun, or is pinned. Otherwise it waits in the queue again. */
+  takeBack(job: J): boolean {
+    return job.offer === undefined || this.#revoke(job.offer);
+  }
+
   /** The job will not begin if it has not yet. Otherwise its handler sees the cancellation, if `tellsHandler`. */
   withdraw(job: J, tellsHandler: boolean): void {
-    if (job.offer !== undefined && !this.#revoke(job.offer) && tellsHandler) this.#tickets.cancel(job.offer.ticket);
+    if (!this.takeBack(job) && tellsHandler) this.#tickets.cancel(job.offer!.ticket);
     job.list?.remove(job);
   }
 
@@ -154,16 +163,16 @@ export class JobQueue<J extends Job<J>> {
   }
 
   #hasAlternative(own: WorkerState<J>): boolean {
-    return this.#workers.some((worker) => worker !== own && hasRoom(worker, true));
+    return this.#workers.some((worker, at) => worker !== own && at < this.sharedAmong && hasRoom(worker, true));
   }
 
   /** The instance with the least work takes the oldest job that it may take. */
   #offerNext(nowMs: number): boolean {
     let best: WorkerState<J> | undefined;
     let bestJob: J | undefined;
-    const shared = this.#shared.first;
     for (let at = 0; at < this.#workers.length; at++) {
       const worker = this.#workers[at]!;
+      const shared = at < this.sharedAmong ? this.#shared.first : undefined;
       const keyed = this.#keyed[at]!.first;
       const job = keyed !== undefined && (shared === undefined || keyed.id < shared.id) ? keyed : shared;
       if (job === undefined || (best !== undefined && worker.instance.work.load >= best.instance.work.load)) continue;
@@ -187,7 +196,7 @@ export class JobQueue<J extends Job<J>> {
     };
     job.list!.remove(job);
     job.offer = offer;
-    (job.key === NO_KEY ? worker.movable : worker.keyed).insert(offer);
+    (isMovable(job) ? worker.movable : worker.keyed).insert(offer);
     worker.unanswered++;
     worker.instance.work.load++;
     if (!worker.instance.send(job, offer)) this.lost(offer);
@@ -213,6 +222,10 @@ export class JobQueue<J extends Job<J>> {
     this.#tickets.release(offer.ticket);
     return job;
   }
+}
+
+function isMovable<J extends Job<J>>({ key, position }: J): boolean {
+  return key === NO_KEY && position === undefined;
 }
 
 function dueMsOf<J extends Job<J>>({ job, sentMs, worker }: Offer<J>): number {

@@ -64,12 +64,19 @@ export class Pool {
     this.#dispatchSoon();
   }
 
+  /** Before a resize: gives the instances beyond this number only the calls that are bound to them. */
+  shareAmong(count: number): void {
+    for (const queue of this.#queues.values()) queue.sharedAmong = count;
+    this.#dispatchSoon();
+  }
+
   /** Its sender has checked the limits. An instance that is free gets it now, because the caller may go on computing. */
   submit(call: Call, origin: string): void {
-    const { signal, weight, deadlineMs } = call;
+    const { signal, weight, deadlineMs, boundTo } = call;
     const job: PoolJob = {
       id: ++this.#lastId,
       key: call.routing?.key ?? NO_KEY,
+      position: boundTo === undefined ? undefined : this.#instances.findIndex((one) => one.protocol.name === boundTo),
       // Another thread's cancellation arrives only when its signal is read.
       mayGoAhead: weight <= MAX_AHEAD_BYTES && !call.isTransferred && (origin === '' || signal === undefined),
       isPinned: false,
@@ -83,7 +90,7 @@ export class Pool {
       deadlineMs,
       unlisten: undefined,
     };
-    if (signal) job.unlisten = onAbort(signal, () => this.#fail(job, aborted(this.#name, signal)));
+    if (signal) job.unlisten = onAbort(signal, () => this.#abort(job, signal));
     this.#pending.add(job.id, job);
     this.load.messages++;
     this.load.bytes += weight;
@@ -109,6 +116,11 @@ export class Pool {
     for (const job of waiting) this.#pending.take(job.id)?.unlisten?.();
     for (const job of this.#pending.takeAll()) this.#end(job, this.#interrupted(true, undefined));
     return waiting.map(({ call }) => call);
+  }
+
+  #abort(job: PoolJob, signal: AbortSignal): void {
+    const { isSignalOnlySkip, lane } = job.call;
+    if (!isSignalOnlySkip || this.#queues.get(lane)!.takeBack(job)) this.#fail(job, aborted(this.#name, signal));
   }
 
   #takeWaiting(): PoolJob[] {
@@ -157,11 +169,13 @@ export class Pool {
 
   #send(connection: Connection, job: PoolJob, offer: Offer<PoolJob>): boolean {
     const { call, origin } = job;
-    const { op, type, lane, trace, deadlineMs, weight, signal } = call;
+    const { op, type, lane, trace, deadlineMs, weight, signal, routing: given } = call;
     if (signal?.aborted) this.#fail(job, aborted(this.#name, signal));
     const isIdle = call.hasBuffers && connection.sent.hasFinished();
     if (!call.canBeSent || !connection.accept(KIND.request)) return false;
-    const [body, routing] = [call.lendBody(isIdle), { ticket: offer.ticket, key: NO_KEY, origin }];
+    const body = call.lendBody(isIdle);
+    const routing = { ticket: offer.ticket, key: job.key, origin, turn: given?.turn, detail: given?.detail };
+    call.offeredTo = connection.member.protocol.name;
     job.isPinned = !call.canBeSent;
     // The link keeps no time, because an instance is busy until it answers, even if the caller has given up.
     connection.post({ op, type, lane, trace, deadlineMs, weight, routing }, body, {

@@ -6,19 +6,30 @@ import { numbered } from '../../messaging/numbering.ts';
 import { LANES, type Lane, type Protocol } from '../../messaging/protocol.ts';
 import { OP, type Op, type Routing } from '../../messaging/wire.ts';
 import { type Body, Call } from '../calls/call.ts';
-import { Endpoint } from '../calls/endpoint.ts';
-import { RequestEnvelope } from '../calls/request-envelope.ts';
+import { Claim } from '../calls/claim.ts';
+import { Endpoint, type PeerListener } from '../calls/endpoint.ts';
 import { findMember, type Member, type Registry } from '../registry.ts';
 import { wrapError } from '../values/errors.ts';
 import { Pool } from './pool.ts';
+
+/** Takes the place of other actors as the user of a pool. The router then serves it, and takes no calls for the pool. */
+export interface PoolOwner extends PeerListener {
+  /** Returns the router's handlers, for the requests of the pool's instances. */
+  serve(endpoint: Endpoint): Pick<Behaviour<Protocol>, 'ask' | 'stop'>;
+}
+
+/** Each sender has its own limit. */
+const UNLIMITED = Object.fromEntries(LANES.map((lane) => [lane, Infinity]));
 
 export class Router {
   /** That of its latest incarnation. */
   pool: Pool | undefined;
   readonly #member: Member;
   readonly #registry: Registry;
+  readonly #owner: PoolOwner | undefined;
 
-  constructor(member: Member, registry: Registry) {
+  constructor(member: Member, registry: Registry, owner: PoolOwner | undefined) {
+    this.#owner = owner;
     this.#member = member;
     this.#registry = registry;
   }
@@ -32,7 +43,8 @@ export class Router {
       createLayer: (host) => (endpoint = new Endpoint(host, [...this.#registry])),
       start: () => {
         this.pool = new Pool(endpoint);
-        return behaviourOf(this.pool, endpoint);
+        endpoint.listener = this.#owner;
+        return { tell: {}, parallel: UNLIMITED, ...(this.#owner?.serve(endpoint) ?? behaviourOf(this.pool, endpoint)) };
       },
     };
   }
@@ -42,8 +54,8 @@ function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<P
   const forward = (op: Op, type: number, lane: Lane) => (body: object, outer: Envelope, routing?: Routing) => {
     const { from, trace, deadlineMs } = outer;
     const ticket = routing?.ticket ?? 0;
-    const envelope = new RequestEnvelope(from, outer, ticket, host.clock);
-    if (ticket !== 0 && !RequestEnvelope.begin(envelope, findMember(registry, from)?.tickets)) return [];
+    const claim = new Claim(host.clock);
+    if (ticket !== 0 && !claim.begin(findMember(registry, from)?.tickets, ticket)) return [];
     const { promise, resolve } = Promise.withResolvers<unknown>();
     const reject = (error: CodedError): void => {
       if (op === OP.tell) host.reportLoss({ from, to: host.name, count: 1, code: error.code });
@@ -51,9 +63,9 @@ function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<P
     };
     const call = new Call(op, type, lane, body as Body, { resolve, reject });
     const timeoutMs = Math.ceil(deadlineMs - host.clock.monotonicMs());
-    const signal = ticket === 0 ? undefined : envelope.signal;
+    const signal = ticket === 0 ? undefined : claim.signal;
     pool.submit(Object.assign(call, { trace, routing, deadlineMs, timeoutMs, signal }), from);
-    return promise.finally(() => RequestEnvelope.end(envelope)) as Promise<never>;
+    return promise.finally(() => claim.end()) as Promise<never>;
   };
   const handlers = (kind: 'tell' | 'ask') =>
     Object.fromEntries(
@@ -62,8 +74,6 @@ function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<P
   return {
     tell: handlers('tell'),
     ask: handlers('ask'),
-    // Each sender has its own limit.
-    parallel: Object.fromEntries(LANES.map((lane) => [lane, Infinity])),
     stop: () => {
       pool.failForwarded();
       // Their errors are sent once their promises have settled.

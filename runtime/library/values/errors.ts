@@ -50,11 +50,16 @@ export function wrapError(thrown: unknown): CodedError {
   return Object.assign(wrapper, { stack: text('stack') });
 }
 
-/** Returns the program's error from its wrapper. An error of the runtime itself is returned as it is. */
-export function unwrapError(error: CodedError): CodedError {
+/**
+ * Returns the program's error from its wrapper. An error of the runtime itself is returned as it is.
+ * @param keepsClass a built-in subclass of `Error` then takes the place of `CodedError`
+ */
+export function unwrapError(error: CodedError, { keepsClass = false } = {}): CodedError {
   if (!isWrapper(error)) return error;
   const descriptions = unpackValue(error.data[WRAPPED]) as Description[];
   const root = new CodedError(error.code, error.message);
+  const ownClass = ERROR_CLASSES[descriptions[0]!.kind] ?? Error;
+  if (keepsClass && ownClass !== Error) Object.setPrototypeOf(root, ownClass.prototype);
   const errors = descriptions.map(({ kind }, at) =>
     at === 0 ? root : Object.setPrototypeOf(new Error(), (ERROR_CLASSES[kind] ?? Error).prototype),
   );
@@ -88,7 +93,7 @@ export function throwCopy(error: unknown): never {
 }
 
 /** A wrapper that has ended a thread arrives without its class. */
-function isWrapper(value: unknown): value is CodedError & { data: { [WRAPPED]: Packed } } {
+export function isWrapper(value: unknown): value is CodedError & { data: { [WRAPPED]: Packed } } {
   return attempt(() => isError(value) && (value as CodedError).data[WRAPPED] !== undefined) ?? false;
 }
 

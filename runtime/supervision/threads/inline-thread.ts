@@ -24,6 +24,7 @@ export class InlineThread implements ActorThread {
   readonly #control: ReturnType<typeof createControl>;
   readonly #recorder: FlightRecorder;
   readonly #terminateMs: number;
+  readonly #clock: Clock;
   /** Those that are open. */
   readonly #ports = new Set<PortBinding['port']>();
   /** Cancels each pending timer. An actor leaves them to the end of its thread. */
@@ -41,6 +42,7 @@ export class InlineThread implements ActorThread {
     this.died = new Promise((resolve) => (this.#die = resolve));
     this.#calls = new ControlCalls(start.name, options.clock, this.died);
     this.#terminateMs = options.terminateMs;
+    this.#clock = options.clock;
     this.#recorder = new FlightRecorder(this.box, start.names, start.maxHeapMb);
     this.#control = createControl(start, {
       ...entry,
@@ -132,7 +134,7 @@ export class InlineThread implements ActorThread {
 
   #after(delayMs: number, callback: () => void): () => void {
     if (this.#hasEnded) return () => undefined;
-    const cancel = systemClock.after(delayMs, () => {
+    const cancel = this.#clock.after(delayMs, () => {
       this.#timers.delete(cancel);
       callback();
     });

@@ -93,6 +93,8 @@ export interface ActorThread {
   inject(fault: ThreadFault, timeoutMs: number): Promise<void>;
   /** Passes news to the actor's `Layer`, in order with the other calls. One that has not loaded misses it. */
   inform?(news: unknown): void;
+  /** Lets the process exit while the thread runs. */
+  unref?(): void;
   /** Asks for a heartbeat now. */
   probe(): void;
   /** What the thread is doing, as the operating system sees it. */
@@ -229,6 +231,10 @@ export class WorkerThread implements ActorThread {
 
   inform(news: unknown): void {
     void this.#control.inform(news);
+  }
+
+  unref(): void {
+    this.#worker.unref();
   }
 
   probe(): void {
