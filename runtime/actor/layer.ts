@@ -4,6 +4,7 @@ import type { Clock } from '../clock.ts';
 import type { Channel } from '../messaging/channel.ts';
 import type { Link } from '../messaging/link.ts';
 import type { Mailbox } from '../messaging/mailbox.ts';
+import type { WireEnvelope } from '../messaging/wire.ts';
 
 /** One end of a new connection. */
 export interface Binding {
@@ -27,6 +28,14 @@ export interface Loss {
   readonly code: string;
 }
 
+/** The reply to a call that its sender has taken back. The program's handler has not run, so it is not timed. */
+export const SKIPPED: readonly never[] = [];
+
+export interface HandlerTimer {
+  /** Called before the reply is sent, so that its receiver finds the call counted. */
+  ended(message: WireEnvelope, beganMs: number, hasFailed: boolean): void;
+}
+
 export interface Layer {
   /** Called with each new link, before its first frame arrives. */
   linked(link: Link, binding: Binding): void;
@@ -36,6 +45,7 @@ export interface Layer {
   closed(): void;
   /** True while the actor waits for a peer. */
   readonly isWaiting: boolean;
+  readonly timer: HandlerTimer | undefined;
 }
 
 /** What a layer gets of its host. */

@@ -38,6 +38,9 @@ export function serveThread({ load, meterThread, createLog, started, stopped }: 
   recordFlushes(box);
   // The supervisor is notified of the crash, but only this thread has the full stack trace.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
+  // The last heartbeat may be a second old. `exit` is not emitted if a listener of an uncaught error throws.
+  const recordCpuTime = (): void => box.recordCpuTime(threadCpuSeconds());
+  process.on('uncaughtExceptionMonitor', recordCpuTime).once('exit', recordCpuTime);
   const thread: Thread = {
     log,
     box,

@@ -8,6 +8,7 @@ import type { Death } from '../supervision/threads/thread.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
 import { adaptHandlers } from './calls/handlers.ts';
 import type { Log } from './define-actor.ts';
+import { publishCrash } from './monitoring/channels.ts';
 import type { SuperviseOptions } from './system-types.ts';
 import { copyError, unwrapError } from './values/errors.ts';
 
@@ -53,6 +54,7 @@ export class Callbacks {
     const error = crashOf(death);
     // A thread logs only the errors that end it, and not those of its start.
     if (thrown === undefined && error !== reason) this.#log.error({ child: name, err: error }, 'actor could not start');
+    this.#call('a subscriber', () => publishCrash({ name, error, willRestart }));
     this.#call('onCrash', () => this.#options.onCrash?.({ name, error, willRestart }));
   }
 

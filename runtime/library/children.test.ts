@@ -61,7 +61,10 @@ test('one protocol serves several added children, and a removed one finishes its
   const last = a!.ask('name', {});
   await system.removeActor('a');
   assert.deepEqual([await last, await b!.ask('name', {})], [{ name: 'a' }, { name: 'b' }]);
-  assert.deepEqual(system.status(), [{ name: 'b', up: true, restarts: 0 }]);
+  assert.deepEqual(
+    system.status().map(({ name, up, restarts }) => ({ name, up, restarts })),
+    [{ name: 'b', up: true, restarts: 0 }],
+  );
   await assert.rejects(system.removeActor('a'), { code: 'ACTOR_UNKNOWN' });
   const again = await system.addActor(namedChild(), { name: 'a' });
   await assert.rejects(a!.ask('name', {}), { code: 'ACTOR_DOWN' });
@@ -137,7 +140,10 @@ test('a pool grows and shrinks without a restart, and keeps its size if an insta
   await system.resize(named, 1);
   await system.startActor(named);
   const instances = [{ name: 'named#1', up: true, restarts: 0 }];
-  assert.deepEqual(system.status(), [{ name: 'named', up: true, restarts: 1, pool: { pending: 0, instances } }]);
+  assert.equal(system.status()[0]!.pool!.instances.length, 1);
+  assert.partialDeepStrictEqual(system.status(), [
+    { name: 'named', up: true, restarts: 1, pool: { pending: 0, instances } },
+  ]);
 });
 
 test('a full pool refuses calls until it has room, and a call that timed out in its queue never begins', async (t) => {

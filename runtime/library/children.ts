@@ -45,6 +45,8 @@ export interface Entry {
   readonly router?: Router | undefined;
   /** The program's commands for it. */
   readonly commands: SerialQueue;
+  /** The CPU time is that of its threads that have exited. A pool's totals include its former instances. */
+  readonly totals: { cpuMs: number; restarts: number };
   /** As the supervisor last reported it. */
   phase: ActorPhase;
   /** Until it has exited. */
@@ -128,6 +130,7 @@ export class Children {
   createThread(given: ThreadStart, options: ThreadOptions): ActorThread {
     const setup = given.config as ActorSetup | null;
     const entry = this.find(given.name) ?? this.#addInstance(given.name, setup!.pool!);
+    if (given.incarnation > 1) entry.totals.restarts++;
     const start = { ...given, config: setup && { ...setup, registry: this.registry } };
     const { router, options: child } = entry;
     const load: Load = async (own) =>
@@ -166,7 +169,7 @@ export class Children {
       addDependency(this.mainMember, 'listens', member);
     }
     const router = pool && new Router(member, this.registry, child.owner);
-    this.#entries.set(name, { name, member, options: child, router, commands: new SerialQueue(), phase: 'down' });
+    this.#entries.set(name, { name, member, options: child, router, commands: new SerialQueue(), totals: { cpuMs: 0, restarts: 0 }, phase: 'down' });
     return specOf(child, name);
   }
 
@@ -179,6 +182,7 @@ export class Children {
       options: owner.options,
       owner,
       commands: owner.commands,
+      totals: { cpuMs: 0, restarts: 0 },
       phase: 'starting',
     });
   }

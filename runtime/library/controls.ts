@@ -1,7 +1,6 @@
 /** The methods of the system that `supervise` returns. */
 import { CodedError } from '../errors.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import type { ActorStatus } from '../supervision/child-spec.ts';
 import type { Supervisor } from '../supervision/supervisor.ts';
 import { MAX_PROFILE_MS } from '../supervision/threads/cpu-profile.ts';
 import { SerialQueue } from '../util/serial-queue.ts';
@@ -10,11 +9,12 @@ import type { Sender } from './calls/sender.ts';
 import { integer, invalidSpec } from './checks.ts';
 import type { Children, Entry } from './children.ts';
 import type { Coordinator } from './coordinator.ts';
+import { statusOf } from './monitoring/status.ts';
 import { checkAddOptions, checkChild, checkSize, listenersCheck } from './schemas.ts';
 import { rejectForCaller } from './spawn/caller-errors.ts';
 import type { Kind } from './spawn/owner/options.ts';
 import { ModuleSpawner } from './spawn/owner/spawner.ts';
-import type { ChildStatus, DisposableSystem, InstanceStatus } from './system-types.ts';
+import type { DisposableSystem } from './system-types.ts';
 import { throwUnwrapped } from './values/errors.ts';
 
 interface Parts {
@@ -124,21 +124,4 @@ function requireEntry(entries: readonly Entry[], actor: Protocol | string): Entr
   if (entry) return entry;
   const names = entries.map(({ name }) => name).join(', ') || 'none';
   throw new CodedError('ACTOR_UNKNOWN', `There is no such actor. Pass the protocol or the name of one of: ${names}.`);
-}
-
-function statusOf(children: Children, all: readonly ActorStatus[]): ChildStatus[] {
-  const byName = new Map(
-    all.map(({ name, up, restarts, slow_handler: slow }): [string, InstanceStatus] => [
-      name,
-      { name, up, restarts, ...(slow && { slowHandler: { name: slow.name, waitedMs: slow.waited_ms } }) },
-    ]),
-  );
-  return children.all.flatMap(({ name, router }) => {
-    const own = byName.get(name);
-    if (!own || !router) return own ?? [];
-    const instances = children.instancesOf(name).flatMap((one) => byName.get(one.name) ?? []);
-    const up = own.up && instances.every((one) => one.up);
-    const restarts = instances.reduce((sum, one) => sum + one.restarts, own.restarts);
-    return { ...own, up, restarts, pool: { pending: router.pool?.load.messages ?? 0, instances } };
-  });
 }

@@ -13,6 +13,7 @@ import type { Attachment } from './calls/connection.ts';
 import { Endpoint, type News } from './calls/endpoint.ts';
 import type { Children, Entry } from './children.ts';
 import { Deliveries } from './deliveries.ts';
+import { countExitedThread, countRemovedInstance } from './monitoring/status.ts';
 import { PoolRoute } from './pool/pool-route.ts';
 import {
   clearBacklog,
@@ -127,6 +128,7 @@ export class Coordinator implements SupervisorHooks {
     if (isFinal && !death?.selfInflicted && this.#deliveries.hasUnfinished(end)) this.#abandon(child?.name ?? name);
     this.#deliveries.close(end, code);
     if (entry === undefined) return;
+    countExitedThread(entry);
     entry.thread = undefined;
     if (isFinal && !entry.owner) this.#checkWaiting(entry);
     for (const to of this.#children.registry) {
@@ -140,6 +142,7 @@ export class Coordinator implements SupervisorHooks {
   removed(name: string): void {
     const entry = this.#children.find(name);
     if (entry) this.changed(name, 'ended', { is: 'remove' });
+    if (entry?.owner) countRemovedInstance(entry, entry.owner);
     this.#children.forget(name);
     this.#deliveries.forget(name);
   }

@@ -4,6 +4,7 @@ import { type Bell, createBell } from './calls/bell.ts';
 import { KIND, type Kind } from './calls/tally.ts';
 import { createTicketMemory } from './calls/tickets.ts';
 import { invalidSpec } from './checks.ts';
+import { createTimings } from './monitoring/timings.ts';
 import type { Capacity } from './values/values.ts';
 
 /** The name of the supervisor's thread. */
@@ -38,6 +39,8 @@ export interface Member extends Capacity {
   readonly parallel: Int32Array;
   /** Shared. The calls that senders keep for its next incarnation, by their slots and then by kind. */
   readonly backlog: Int32Array;
+  /** Shared. How long its calls waited and ran. */
+  readonly timings: Float64Array;
   /** The same for all members. */
   readonly bell: Bell;
 }
@@ -65,6 +68,7 @@ export function addMember(
     tickets: createTicketMemory(),
     parallel: new Int32Array(new SharedArrayBuffer(4 * LANES.length)),
     backlog: new Int32Array(new SharedArrayBuffer(4 * KINDS * (MAX_ACTORS + 1))),
+    timings: createTimings(),
     bell: registry[0]?.bell ?? createBell(),
   };
   registry.push(member);

@@ -1,11 +1,10 @@
 /** What `supervise` takes and returns. These types are public, so they name no package. */
 import type { Listener } from '../actor/behaviour.ts';
-import type { CodedError } from '../errors.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { RestartPolicy } from '../supervision/child-spec.ts';
 import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
-import type { Logger } from './monitoring/types.ts';
+import type { ActorMetrics, CrashEvent, Logger } from './monitoring/types.ts';
 import type { Spawner } from './spawn/types.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
@@ -50,20 +49,20 @@ export interface SuperviseOptions {
   readonly logger?: Logger;
   /** Handlers of the actors' events on this thread. Create them with `listen`. */
   readonly on?: Readonly<Record<string, Listener<Protocol>>>;
-  onCrash?(crash: { name: string; error: CodedError; willRestart: boolean }): unknown;
+  onCrash?(crash: CrashEvent): unknown;
   /** Called for accepted one-way messages and events whose handlers will never finish. `code` is the reason. */
   onLoss?(loss: { from: string; to: string; count: number; code: string }): unknown;
 }
 
 /** `slowHandler` is one that has outlasted its limit, and is kept because it may be a slow job. */
-export interface InstanceStatus {
+export interface InstanceStatus extends ActorMetrics {
   name: string;
   up: boolean;
   restarts: number;
   slowHandler?: { name: string; waitedMs: number };
 }
 
-/** A pool is `up` while all its instances are, and its `restarts` include theirs. */
+/** A pool is `up` while all its instances are, and its figures include those of all its present and former instances. */
 export interface ChildStatus extends InstanceStatus {
   /** `pending` counts the calls that wait or run. */
   pool?: { pending: number; instances: InstanceStatus[] };

@@ -116,6 +116,10 @@ export class FlightRecorder {
     this.#box[HEAD.liveHeap] = bytes;
   }
 
+  recordCpuTime(seconds: number): void {
+    this.#box[HEAD.cpuSeconds] = seconds;
+  }
+
   recordTaskId(id: number): void {
     this.#box[HEAD.taskId] = id;
   }

@@ -1,4 +1,5 @@
 /** A message from its acceptance until its end. Its sender keeps it, because it may have to be sent again. */
+import { systemClock } from '../../clock.ts';
 import type { CodedError } from '../../errors.ts';
 import type { Outgoing, PendingAsk } from '../../messaging/link.ts';
 import type { Lane } from '../../messaging/protocol.ts';
@@ -22,6 +23,8 @@ export class Call implements Outgoing, PendingAsk {
   readonly type: number;
   readonly lane: Lane;
   readonly weight: number;
+  /** When the program made it, however long it is kept before it is sent. */
+  sentUs = Math.round(systemClock.monotonicMs() * 1_000);
   trace = '';
   routing: Routing | undefined = undefined;
   signal: AbortSignal | undefined = undefined;

@@ -1,7 +1,8 @@
-import type { Binding, Layer, LayerHost } from '../../actor/layer.ts';
+import type { Binding, HandlerTimer, Layer, LayerHost } from '../../actor/layer.ts';
 import { type ErrorRecord, fromErrorRecord } from '../../errors.ts';
 import type { Link } from '../../messaging/link.ts';
 import { remove } from '../../util/remove.ts';
+import { TimingRecorder } from '../monitoring/timings.ts';
 import { findMember, isRemoved, isStopped, type Member, type Registry } from '../registry.ts';
 import { unwrapError } from '../values/errors.ts';
 import { Allowance } from './allowance.ts';
@@ -40,6 +41,8 @@ export class Endpoint implements Layer {
   /** This thread's copy. A peer that is added later arrives with its link. */
   readonly registry: Registry;
   readonly own: Member;
+  /** Undefined for a pool's router, whose instances time the same calls. */
+  readonly timer: HandlerTimer | undefined;
   /** Called when a peer has come or gone, or has more room. */
   readonly watchers = new Set<() => void>();
   /** Undefined on any other thread than the supervisor's. */
@@ -64,6 +67,7 @@ export class Endpoint implements Layer {
     this.host = host;
     this.registry = registry;
     this.own = findMember(registry, host.name)!;
+    this.timer = this.own.isPool ? undefined : new TimingRecorder(this.own.timings, host.clock);
     this.localPools = localPools;
     this.#allowance = new Allowance(host, () => this.#held());
   }

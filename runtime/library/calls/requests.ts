@@ -1,6 +1,7 @@
 /** What happens before and after a program's handler of a request. */
 import type { Envelope } from '../../actor/actor.ts';
 import type { Handler } from '../../actor/dispatch/dispatcher.ts';
+import { SKIPPED } from '../../actor/layer.ts';
 import { findMember, MAIN, MAX_VALUE_BYTES, type Registry } from '../registry.ts';
 import { throwWrapped } from '../values/errors.ts';
 import { packBody } from '../values/values.ts';
@@ -24,7 +25,7 @@ export function skippingRevoked(
     (body, outer, routing) => {
       const ticket = routing?.ticket ?? 0;
       const claim = new Claim(host.clock);
-      if (ticket !== 0 && !claim.begin(findMember(registry, outer.from)?.tickets, ticket)) return [];
+      if (ticket !== 0 && !claim.begin(findMember(registry, outer.from)?.tickets, ticket)) return SKIPPED;
       return handler(body, new RequestEnvelope(isInstance ? routing?.origin || MAIN : outer.from, outer, claim));
     };
   return Object.fromEntries(Object.entries(handlers).map(([type, handler]) => [type, wrap(handler) as never]));

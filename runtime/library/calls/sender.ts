@@ -6,6 +6,7 @@ import type { Lane, Protocol } from '../../messaging/protocol.ts';
 import { NO_KEY, OP } from '../../messaging/wire.ts';
 import { RateLimiter } from '../../util/rate-limiter.ts';
 import type { ActorHandle, AskOptions, EmitOptions, TellOptions } from '../define-actor.ts';
+import { tracingMessages, tracingRequests } from '../monitoring/channels.ts';
 import { findMember, isClosing, isStopped, listenersOf, MAIN, type Member } from '../registry.ts';
 import { packBody, packValue } from '../values/values.ts';
 import { aborted, onAbort } from './abort.ts';
@@ -96,8 +97,10 @@ export class Sender {
     };
     const isReady = (): boolean => this.#isReady(outbox);
     return {
-      tell: (type, body, options) => this.#tell(outbox, type, body, options, reporter),
-      ask: (type, body, options) => {
+      tell: tracingMessages(peer, (type, body, options?: TellOptions) =>
+        this.#tell(outbox, type, body, options, reporter),
+      ),
+      ask: tracingRequests(peer, (type, body, options?: AskOptions) => {
         const request = new Request(order, isRouted);
         try {
           this.#ask(outbox, type, body, options, request);
@@ -106,7 +109,7 @@ export class Sender {
           // A loop that repeats the call must not keep the event loop from removing the cause.
           return new Promise((_, reject) => afterIo(() => reject(error)));
         }
-      },
+      }),
       room: (timeoutMs) => this.#waitForRoom(to, () => [outbox], timeoutMs),
       get ready() {
         return isReady();

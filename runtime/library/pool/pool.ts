@@ -169,7 +169,7 @@ export class Pool {
 
   #send(connection: Connection, job: PoolJob, offer: Offer<PoolJob>): boolean {
     const { call, origin } = job;
-    const { op, type, lane, trace, deadlineMs, weight, signal, routing: given } = call;
+    const { op, type, lane, trace, sentUs, deadlineMs, weight, signal, routing: given } = call;
     if (signal?.aborted) this.#fail(job, aborted(this.#name, signal));
     const isIdle = call.hasBuffers && connection.sent.hasFinished();
     if (!call.canBeSent || !connection.accept(KIND.request)) return false;
@@ -178,7 +178,7 @@ export class Pool {
     call.offeredTo = connection.member.protocol.name;
     job.isPinned = !call.canBeSent;
     // The link keeps no time, because an instance is busy until it answers, even if the caller has given up.
-    connection.post({ op, type, lane, trace, deadlineMs, weight, routing }, body, {
+    connection.post({ op, type, lane, trace, sentUs, deadlineMs, weight, routing }, body, {
       timeoutMs: Infinity,
       deadlineMs: Infinity,
       resolve: (reply) => this.#answered(lane, offer, undefined, reply),

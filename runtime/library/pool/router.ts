@@ -51,7 +51,7 @@ export class Router {
 }
 
 function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<Protocol> {
-  const forward = (op: Op, type: number, lane: Lane) => (body: object, outer: Envelope, routing?: Routing) => {
+  const forward = (op: Op, type: number, lane: Lane) => (body: object, outer: Envelope, routing?: Routing, sentUs?: number) => {
     const { from, trace, deadlineMs } = outer;
     const ticket = routing?.ticket ?? 0;
     const claim = new Claim(host.clock);
@@ -64,7 +64,7 @@ function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<P
     const call = new Call(op, type, lane, body as Body, { resolve, reject });
     const timeoutMs = Math.ceil(deadlineMs - host.clock.monotonicMs());
     const signal = ticket === 0 ? undefined : claim.signal;
-    pool.submit(Object.assign(call, { trace, routing, deadlineMs, timeoutMs, signal }), from);
+    pool.submit(Object.assign(call, { trace, sentUs, routing, deadlineMs, timeoutMs, signal }), from);
     return promise.finally(() => claim.end()) as Promise<never>;
   };
   const handlers = (kind: 'tell' | 'ask') =>

@@ -32,6 +32,13 @@ export function readUsageWithAsyncIo(box: SharedArrayBuffer): ThreadUsage {
   return usage.state === 'sleeping' && isAnyThreadWaitingForDisk() ? { ...usage, state: 'disk' } : usage;
 }
 
+/** A blocked thread has no heartbeats, but Linux reports its CPU time until it has exited. */
+export function readCpuMs(box: SharedArrayBuffer): number {
+  const { taskId, cpuSeconds } = readThreadStats(box);
+  const stat = taskId === 0 ? null : readTaskStat(taskId);
+  return Math.max(Math.round(cpuSeconds * 1_000), stat?.cpuMs ?? 0);
+}
+
 /** Returns 0 if the kernel was built without scheduler statistics. */
 function readQueuedMs(taskId: number): number {
   return attempt(() => Number(readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')[1]) / 1e6) ?? 0;

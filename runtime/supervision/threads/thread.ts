@@ -24,7 +24,7 @@ import { ControlCalls } from './control-calls.ts';
 import type { CpuProfile } from './cpu-profile.ts';
 import { Profiler } from './profiler.ts';
 import { measureWorker } from './thread-memory.ts';
-import { readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
+import { readCpuMs, readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
 import { entryPointOf, givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
@@ -99,6 +99,8 @@ export interface ActorThread {
   probe(): void;
   /** What the thread is doing, as the operating system sees it. */
   usage?(): ThreadUsage;
+  /** Its CPU time so far, also after its end. Absent if it has no thread of its own. */
+  cpuMs?(): number;
   /** The bytes in its heap and buffers, even while it is blocked. Null if it cannot be measured. */
   measureMemory?(): Promise<number | null>;
   /** Absent if it has no thread of its own. A termination ends the profile early. @throws PROFILE_FAILED */
@@ -159,6 +161,7 @@ export class WorkerThread implements ActorThread {
   readonly #profiler: Profiler;
   readonly #breakpoints: Breakpoints;
   readonly #callUsage = (): ThreadUsage => this.#breakpoints.mark(readUsageWithAsyncIo(this.box));
+  #cpuMs = 0;
   #isStopRequested = false;
   #isStopGraceful = false;
   #verdict: CodedError | undefined;
@@ -217,6 +220,11 @@ export class WorkerThread implements ActorThread {
     return this.#breakpoints.mark(readUsage(this.box));
   }
 
+  cpuMs(): number {
+    this.#cpuMs = Math.max(this.#cpuMs, readCpuMs(this.box));
+    return this.#cpuMs;
+  }
+
   measureMemory(): Promise<number | null> {
     if (this.#ending !== undefined) return Promise.resolve(null);
     this.#measurement ??= measureWorker(this.#worker).finally(() => {
@@ -267,6 +275,8 @@ export class WorkerThread implements ActorThread {
 
   async #end(): Promise<void> {
     const { clock, terminateMs, onStuck } = this.#options;
+    // A thread that is terminated cannot record its CPU time, and the system forgets it.
+    this.cpuMs();
     let cancel = (): void => undefined;
     const late = new Promise<void>((resolve) => {
       cancel = afterOwnTime(clock, terminateMs, this.#callUsage, () => {

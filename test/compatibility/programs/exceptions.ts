@@ -100,6 +100,12 @@ export const EDITS: readonly Edit[] = [
     to: "{ memo: 'customer', allow: ['ADDRESS_UNKNOWN', 'TX_REFUSED'] }",
     step: ALLOW,
   },
+  ...["'b'", "'named'"].map((name) => ({
+    file: 'runtime/library/children.test.ts',
+    from: `deepEqual(system.status(), [{ name: ${name}`,
+    to: `partialDeepStrictEqual(system.status(), [{ name: ${name}`,
+    step: 'Compare only those that you need',
+  })),
   ...[
     ['schedules/participant.ts', '}`, job)\n        :', '}`, job, { mayDrop: true })\n        :', MAY_DROP],
     ['schedules/participant.ts', '}`, job);', '}`, job, { mayDrop: true });', MAY_DROP],

@@ -40,7 +40,7 @@ if (isMainThread) {
       assert.ok(peer.tell('queue', {}), `message ${sent} was refused`);
     }
     assert.equal(await peer.room().then(run), MAILBOX + 2 * JOBS);
-    assert.deepEqual(system.status(), [{ name: 'jobs', up: true, restarts: 0 }]);
+    assert.partialDeepStrictEqual(system.status(), [{ name: 'jobs', up: true, restarts: 0 }]);
     console.log(`${MAILBOX + JOBS} requests and ${JOBS} messages were each handled once`);
   } finally {
     await system.stop();
