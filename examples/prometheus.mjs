@@ -5,13 +5,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
-import { defineActor, defineProtocol, request, supervise } from 'potoroo/actors';
+import { control, spawn } from 'potoroo/actors';
 
-const protocol = defineProtocol('hasher', { ask: { hash: request() } });
-export default defineActor({
-  protocol,
-  start: () => ({ ask: { hash: ({ password }) => scryptSync(password, 'salt', 32) } }),
-});
+export function hash(password) {
+  return scryptSync(password, 'salt', 32);
+}
 
 const METRICS = [
   ['actor_up', 'gauge', 'Whether all its threads run.', ({ up }) => Number(up)],
@@ -24,7 +22,7 @@ const METRICS = [
   ['actor_running_seconds', 'histogram', 'Time for which a call runs.', ({ running }) => running],
 ];
 
-/** Returns a list of statuses in Prometheus's text format. */
+/** Returns Prometheus's text format. It also takes the result of `system.status()`. */
 function formatMetrics(statuses) {
   const lines = METRICS.flatMap(([metric, type, help, read]) => [
     `# HELP ${metric} ${help}`,
@@ -47,10 +45,10 @@ function formatHistogram(metric, label, { buckets, count, sumMs }) {
 }
 
 if (isMainThread) {
-  await using system = await supervise([{ protocol, module: import.meta.url, pool: { size: 2 } }], { logger: console });
+  await using hasher = await spawn(import.meta.url, { pool: 2, logger: console });
   await using server = createServer((_, response) => {
     response.setHeader('content-type', 'text/plain; version=0.0.4');
-    response.end(formatMetrics(system.status()));
+    response.end(formatMetrics([control(hasher).status()]));
   });
   await once(server.listen(Number(process.argv[2] ?? 9464), '127.0.0.1'), 'listening');
 
@@ -60,7 +58,7 @@ if (isMainThread) {
   });
   console.log(`http://127.0.0.1:${server.address().port}/metrics`);
   while (isRunning) {
-    await system.peer(protocol).ask('hash', { password: 'correct horse' });
+    await hasher.hash('correct horse');
     await sleep(250);
   }
 }

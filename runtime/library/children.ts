@@ -169,7 +169,15 @@ export class Children {
       addDependency(this.mainMember, 'listens', member);
     }
     const router = pool && new Router(member, this.registry, child.owner);
-    this.#entries.set(name, { name, member, options: child, router, commands: new SerialQueue(), totals: { cpuMs: 0, restarts: 0 }, phase: 'down' });
+    this.#entries.set(name, {
+      name,
+      member,
+      options: child,
+      router,
+      commands: new SerialQueue(),
+      totals: { cpuMs: 0, restarts: 0 },
+      phase: 'down',
+    });
     return specOf(child, name);
   }
 

@@ -14,7 +14,7 @@ import { checkAddOptions, checkChild, checkSize, listenersCheck } from './schema
 import { rejectForCaller } from './spawn/caller-errors.ts';
 import type { Kind } from './spawn/owner/options.ts';
 import { ModuleSpawner } from './spawn/owner/spawner.ts';
-import type { DisposableSystem } from './system-types.ts';
+import type { ChildStatus, DisposableSystem } from './system-types.ts';
 import { throwUnwrapped } from './values/errors.ts';
 
 interface Parts {

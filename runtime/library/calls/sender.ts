@@ -6,7 +6,7 @@ import type { Lane, Protocol } from '../../messaging/protocol.ts';
 import { NO_KEY, OP } from '../../messaging/wire.ts';
 import { RateLimiter } from '../../util/rate-limiter.ts';
 import type { ActorHandle, AskOptions, EmitOptions, TellOptions } from '../define-actor.ts';
-import { tracingMessages, tracingRequests } from '../monitoring/channels.ts';
+import { isTracingCalls, traceOneWay, traceRequest } from '../monitoring/channels.ts';
 import { findMember, isClosing, isStopped, listenersOf, MAIN, type Member } from '../registry.ts';
 import { packBody, packValue } from '../values/values.ts';
 import { aborted, onAbort } from './abort.ts';
@@ -96,20 +96,23 @@ export class Sender {
       reject: ({ code }) => host.reportLoss({ from: host.name, to: peer, count: 1, code }),
     };
     const isReady = (): boolean => this.#isReady(outbox);
+    const tell = (type: string, body: unknown, options: TellOptions | undefined): boolean =>
+      this.#tell(outbox, type, body, options, reporter);
+    const ask = (type: string, body: unknown, options: AskOptions | undefined): Promise<never> => {
+      const request = new Request(order, isRouted);
+      try {
+        this.#ask(outbox, type, body, options, request);
+        return request.promise as Promise<never>;
+      } catch (error) {
+        // A loop that repeats the call must not keep the event loop from removing the cause.
+        return new Promise((_, reject) => afterIo(() => reject(error)));
+      }
+    };
     return {
-      tell: tracingMessages(peer, (type, body, options?: TellOptions) =>
-        this.#tell(outbox, type, body, options, reporter),
-      ),
-      ask: tracingRequests(peer, (type, body, options?: AskOptions) => {
-        const request = new Request(order, isRouted);
-        try {
-          this.#ask(outbox, type, body, options, request);
-          return request.promise as Promise<never>;
-        } catch (error) {
-          // A loop that repeats the call must not keep the event loop from removing the cause.
-          return new Promise((_, reject) => afterIo(() => reject(error)));
-        }
-      }),
+      tell: (type, body, options) =>
+        isTracingCalls() ? traceOneWay(peer, type, tell.bind(null, type, body, options)) : tell(type, body, options),
+      ask: (type, body, options) =>
+        isTracingCalls() ? traceRequest(peer, type, ask.bind(null, type, body, options)) : ask(type, body, options),
       room: (timeoutMs) => this.#waitForRoom(to, () => [outbox], timeoutMs),
       get ready() {
         return isReady();

@@ -5,22 +5,34 @@ import type { CallEvent, CrashEvent } from './types.ts';
 const calls = tracingChannel<CallEvent>('potoroo.actors.call');
 const crashes = channel('potoroo.actors.crash');
 
-type Send<B, O, R> = (method: string, body: B, options?: O) => R;
-
-/** Wraps a function that sends requests to an actor. Without subscribers, the wrapper allocates nothing. */
-export function tracingRequests<B, O, R>(actor: string, send: Send<B, O, Promise<R>>): Send<B, O, Promise<R>> {
-  return (method, body, options) =>
-    calls.hasSubscribers
-      ? calls.tracePromise(send, { actor, method, isOneWay: false }, undefined, method, body, options)
-      : send(method, body, options);
+/** Test this first, and then pass a bound function: a closure would allocate its context for untraced calls too. */
+export function isTracingCalls(): boolean {
+  return calls.hasSubscribers;
 }
 
-/** The same for one-way messages. */
-export function tracingMessages<B, O, R>(actor: string, send: Send<B, O, R>): Send<B, O, R> {
-  return (method, body, options) =>
-    calls.hasSubscribers
-      ? calls.traceSync(send, { actor, method, isOneWay: true }, undefined, method, body, options)
-      : send(method, body, options);
+export function traceRequest<T>(actor: string, method: string, send: () => Promise<T>): Promise<T> {
+  return calls.tracePromise(send, { actor, method, isOneWay: false });
+}
+
+export function traceOneWay<T>(actor: string, method: string, send: () => T): T {
+  return calls.traceSync(send, { actor, method, isOneWay: true });
+}
+
+/** A stream is one request, from its first `next()` until it ends or its reader leaves. */
+export async function* traceStream(actor: string, method: string, stream: AsyncGenerator): AsyncGenerator {
+  const { promise, resolve, reject } = Promise.withResolvers();
+  // The reader gets the error.
+  traceRequest(actor, method, () => promise).catch(() => undefined);
+  let result: unknown;
+  try {
+    result = yield* stream;
+    return result;
+  } catch (error) {
+    reject(error);
+    throw error;
+  } finally {
+    resolve(result);
+  }
 }
 
 export function publishCrash(crash: CrashEvent): void {

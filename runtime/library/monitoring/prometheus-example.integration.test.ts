@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 const EXAMPLE = fileURLToPath(new URL('../../../examples/prometheus.mjs', import.meta.url));
-const LINE = /^(# (HELP|TYPE) \w+ .+|\w+\{actor="hasher"(,le="([\d.]+|\+Inf)")?\} [\d.e-]+)$/;
+const LINE = /^(# (HELP|TYPE) \w+ .+|\w+\{actor="prometheus"(,le="([\d.]+|\+Inf)")?\} [\d.e-]+)$/;
 
 test('the example serves the metrics of its calls, and ends at an interrupt', { timeout: 120_000 }, async (t) => {
   const example = spawn(process.execPath, [EXAMPLE, '0'], { stdio: ['ignore', 'pipe', 'inherit'] });

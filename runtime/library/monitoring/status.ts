@@ -38,6 +38,11 @@ export function statusOf(children: Children, all: readonly ActorStatus[]): Child
   });
 }
 
+/** The last totals of a pool that its supervisor has removed. */
+export function removedStatusOf(pool: Entry): ChildStatus {
+  return { name: pool.name, up: false, ...totalOf([pool]), pool: { pending: 0, instances: [] } };
+}
+
 function totalOf(entries: readonly Entry[]): ActorMetrics & { restarts: number } {
   const total = { restarts: 0, cpuMs: 0, heapBytes: 0, externalBytes: 0 };
   for (const entry of entries) {

@@ -36,7 +36,7 @@ export interface ActorMetrics {
 
 /** The context of the tracing channel `potoroo.actors.call`. */
 export interface CallEvent {
-  /** The actor or pool that is called. */
+  /** The actor, pool or spawned module that is called. */
   readonly actor: string;
   /** The name of the method or message. */
   readonly method: string;

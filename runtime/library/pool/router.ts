@@ -51,22 +51,23 @@ export class Router {
 }
 
 function behaviourOf(pool: Pool, { own, host, registry }: Endpoint): Behaviour<Protocol> {
-  const forward = (op: Op, type: number, lane: Lane) => (body: object, outer: Envelope, routing?: Routing, sentUs?: number) => {
-    const { from, trace, deadlineMs } = outer;
-    const ticket = routing?.ticket ?? 0;
-    const claim = new Claim(host.clock);
-    if (ticket !== 0 && !claim.begin(findMember(registry, from)?.tickets, ticket)) return [];
-    const { promise, resolve } = Promise.withResolvers<unknown>();
-    const reject = (error: CodedError): void => {
-      if (op === OP.tell) host.reportLoss({ from, to: host.name, count: 1, code: error.code });
-      resolve({ error: toErrorRecord(wrapError(error)) });
+  const forward =
+    (op: Op, type: number, lane: Lane) => (body: object, outer: Envelope, routing?: Routing, sentUs?: number) => {
+      const { from, trace, deadlineMs } = outer;
+      const ticket = routing?.ticket ?? 0;
+      const claim = new Claim(host.clock);
+      if (ticket !== 0 && !claim.begin(findMember(registry, from)?.tickets, ticket)) return [];
+      const { promise, resolve } = Promise.withResolvers<unknown>();
+      const reject = (error: CodedError): void => {
+        if (op === OP.tell) host.reportLoss({ from, to: host.name, count: 1, code: error.code });
+        resolve({ error: toErrorRecord(wrapError(error)) });
+      };
+      const call = new Call(op, type, lane, body as Body, { resolve, reject });
+      const timeoutMs = Math.ceil(deadlineMs - host.clock.monotonicMs());
+      const signal = ticket === 0 ? undefined : claim.signal;
+      pool.submit(Object.assign(call, { trace, sentUs, routing, deadlineMs, timeoutMs, signal }), from);
+      return promise.finally(() => claim.end()) as Promise<never>;
     };
-    const call = new Call(op, type, lane, body as Body, { resolve, reject });
-    const timeoutMs = Math.ceil(deadlineMs - host.clock.monotonicMs());
-    const signal = ticket === 0 ? undefined : claim.signal;
-    pool.submit(Object.assign(call, { trace, sentUs, routing, deadlineMs, timeoutMs, signal }), from);
-    return promise.finally(() => claim.end()) as Promise<never>;
-  };
   const handlers = (kind: 'tell' | 'ask') =>
     Object.fromEntries(
       numbered(own.protocol[kind]).list.map(({ key, lane }, type) => [key, forward(OP[kind], type, lane)]),

@@ -1,5 +1,6 @@
 /** The objects through which a program calls a spawned module, on any thread. */
 import { CodedError } from '../../errors.ts';
+import { isTracingCalls, traceRequest, traceStream } from '../monitoring/channels.ts';
 
 const MAX_KEY_LENGTH = 4_096;
 
@@ -9,6 +10,7 @@ export type MethodList = readonly { readonly name: string; readonly isGenerator:
 export interface Address {
   /** Unique in the process. */
   readonly module: number;
+  readonly name: string;
   readonly methods: MethodList;
   readonly isKeyed: boolean;
   /** Present for one keyed object. */
@@ -27,16 +29,26 @@ const ADDRESS = Symbol('address');
 export function createHandle(target: Target, address: Address): object {
   const handle: Record<PropertyKey, unknown> = { [ADDRESS]: address };
   if (address.isKeyed && address.key === undefined) {
-    const { module, methods } = address;
-    handle.for = (key: unknown) => createHandle(target, { module, methods, isKeyed: true, key: checkedKey(key) });
+    const { module, name, methods } = address;
+    handle.for = (key: unknown) => createHandle(target, { module, name, methods, isKeyed: true, key: checkedKey(key) });
     return handle;
   }
   for (const { name, isGenerator } of address.methods) {
     handle[name] = isGenerator
-      ? (...args: unknown[]) => target.stream(address, name, args)
-      : (...args: unknown[]) => target.call(address, name, args);
+      ? (...args: unknown[]) => stream(target, address, name, args)
+      : (...args: unknown[]) => call(target, address, name, args);
   }
   return handle;
+}
+
+function call(target: Target, address: Address, method: string, args: unknown[]): Promise<unknown> {
+  if (!isTracingCalls()) return target.call(address, method, args);
+  return traceRequest(address.name, method, target.call.bind(target, address, method, args));
+}
+
+function stream(target: Target, address: Address, method: string, args: unknown[]): AsyncGenerator {
+  const items = target.stream(address, method, args);
+  return isTracingCalls() ? traceStream(address.name, method, items) : items;
 }
 
 /** Undefined unless the value is a handle. */

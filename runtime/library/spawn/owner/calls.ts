@@ -27,6 +27,8 @@ export interface CallRequest {
   readonly thread?: string | undefined;
   /** True if a method has made it, through a handle. */
   readonly isForwarded?: boolean;
+  /** When another thread made it, or UNTIMED. */
+  readonly sentUs?: number;
   /** Called when its method has ended, or will not run. Its commit may follow. @param thread empty if it reached none */
   readonly onAnswer?: ((thread: string) => void) | undefined;
 }
@@ -90,6 +92,7 @@ export class Calls {
     call.routing = { ticket: 0, key: hash, origin: '', turn, detail: detailOf(args, stream) };
     call.signal = args.signal;
     call.isSignalOnlySkip = key !== undefined;
+    call.sentUs = request.sentUs ?? call.sentUs;
     call.boundTo = request.thread;
     pending.call = call;
     this.#load.calls++;

@@ -38,10 +38,10 @@ export class ForwardedCalls {
     this.#own = own;
   }
 
-  async serve(message: Forwarded, from: Connection): Promise<ForwardedReply> {
+  async serve(message: Forwarded, from: Connection, sentUs: number): Promise<ForwardedReply> {
     this.pending++;
     try {
-      return { value: await this.#step(message, from) };
+      return { value: await this.#step(message, from, sentUs) };
     } catch (error) {
       return { error: toErrorRecord(wrapError(error)) };
     } finally {
@@ -55,7 +55,7 @@ export class ForwardedCalls {
     this.#exchanges.delete(thread);
   }
 
-  async #step(message: Forwarded, from: Connection): Promise<unknown> {
+  async #step(message: Forwarded, from: Connection, sentUs: number): Promise<unknown> {
     const { id, step } = message;
     const exchanges = this.#exchanges.getOrInsertComputed(from.member.protocol.name, () => new Map());
     const exchange = 'method' in message ? exchanges.getOrInsert(id, openExchange(message)) : exchanges.get(id);
@@ -73,6 +73,7 @@ export class ForwardedCalls {
           key,
           args: { ...message.args, signal: exchange.controller?.signal },
           isForwarded: true,
+          sentUs,
         };
         // The object's next call may begin while this one waits for its commit.
         if (step === 'call') return await exchange.callee.send({ ...request, onAnswer: endWait });

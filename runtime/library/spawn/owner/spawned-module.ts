@@ -7,6 +7,7 @@ import { SerialQueue } from '../../../util/serial-queue.ts';
 import type { Endpoint } from '../../calls/endpoint.ts';
 import { interrupted } from '../../calls/failures.ts';
 import type { Outbox } from '../../calls/outbox.ts';
+import { UNTIMED } from '../../monitoring/timings.ts';
 import type { PoolOwner } from '../../pool/router.ts';
 import { packBody, unpackValue } from '../../values/values.ts';
 import { describeArguments } from '../arguments.ts';
@@ -156,11 +157,11 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   }
 
   serve(endpoint: Endpoint): Pick<Behaviour<Protocol>, 'ask' | 'stop'> {
-    const forward = async (body: unknown, { from }: Envelope): Promise<unknown> => {
+    const forward = async (body: unknown, { from }: Envelope, _: unknown, sentUs: number): Promise<unknown> => {
       const connection = endpoint.connectionTo(from);
       // Its thread has ended since.
       if (connection === undefined) return [];
-      const reply = this.#forwarded.serve(unpackValue(body) as Forwarded, connection);
+      const reply = this.#forwarded.serve(unpackValue(body) as Forwarded, connection, sentUs);
       this.#calls?.admitForwarded();
       return packBody(await reply, 'the reply to a handle', MAX_BODY);
     };
@@ -205,7 +206,10 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
     this.#calls!.defer();
     await this.#until(() => this.#calls!.hasSettledKeys);
     const evict = (at: number) =>
-      this.send({ method: REQUEST.evict, args: describeArguments([]), thread: `${this.name}#${at + 1}` }, true);
+      this.send(
+        { method: REQUEST.evict, args: describeArguments([]), thread: `${this.name}#${at + 1}`, sentUs: UNTIMED },
+        true,
+      );
     // A thread that crashes has no objects either.
     await Promise.allSettled(Array.from({ length: this.#size }, (_, at) => evict(at)));
   }

@@ -4,6 +4,7 @@ import type { Supervisor } from '../../../supervision/supervisor.ts';
 import { invalidSpec, strictObject } from '../../checks.ts';
 import type { Children } from '../../children.ts';
 import type { Coordinator } from '../../coordinator.ts';
+import { removedStatusOf } from '../../monitoring/status.ts';
 import { MAIN } from '../../registry.ts';
 import { checkChild, checkConfig, checkModule, checkSize, SHUTDOWN_MS } from '../../schemas.ts';
 import type { ChildStatus } from '../../system-types.ts';
@@ -76,7 +77,7 @@ export class ModuleSpawner {
     const declaration = await module.declaration.promise;
     setup.methods = declaration.methods;
     module.open(this.#poolOf(name), declaration);
-    const address = { module: id, methods: declaration.methods, isKeyed: keyed !== undefined };
+    const address = { module: id, name, methods: declaration.methods, isKeyed: keyed !== undefined };
     const control = this.#controlOf(id, module);
     return Object.assign(createHandle(module, address), { [CONTROL]: control, [Symbol.asyncDispose]: control.stop });
   }
@@ -89,10 +90,9 @@ export class ModuleSpawner {
   #controlOf(id: number, module: SpawnedModule): Control {
     const { name } = module;
     const read = () => this.#parts.status().find((one) => one.name === name);
-    let last = read()!;
+    const entry = this.#parts.children.find(name)!;
     let stopping: Promise<void> | undefined;
     const stop = (): Promise<void> => {
-      last = status();
       stopping ??= module.stop().finally(() => {
         callees.delete(id);
         names.delete(name);
@@ -101,7 +101,7 @@ export class ModuleSpawner {
       return stopping;
     };
     const status: Control['status'] = () => {
-      const current = (callees.has(id) && read()) || { ...last, up: false, pool: { ...last.pool!, instances: [] } };
+      const current = (callees.has(id) && read()) || removedStatusOf(entry);
       return { ...current, pool: { ...current.pool!, pending: module.pending } };
     };
     callees.set(id, module);

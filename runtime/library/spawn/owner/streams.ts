@@ -3,6 +3,7 @@ import type { Clock } from '../../../clock.ts';
 import type { CodedError } from '../../../errors.ts';
 import { aborted, onAbort } from '../../calls/abort.ts';
 import { interrupted } from '../../calls/failures.ts';
+import { UNTIMED } from '../../monitoring/timings.ts';
 import { describeArguments } from '../arguments.ts';
 import { FIRST_STREAM, type Pulled, REQUEST } from '../protocol.ts';
 import type { CallRequest } from './calls.ts';
@@ -38,7 +39,13 @@ export class Streams {
     const id = this.#nextId++;
     const proceed = (method: string, values: unknown[], cancellation?: AbortSignal): Promise<unknown> =>
       send(
-        { method, stream: id, thread: stream.thread, args: { ...describeArguments(values), signal: cancellation } },
+        {
+          method,
+          stream: id,
+          thread: stream.thread,
+          sentUs: UNTIMED,
+          args: { ...describeArguments(values), signal: cancellation },
+        },
         true,
       );
     const onAnswer = (thread: string): void => {

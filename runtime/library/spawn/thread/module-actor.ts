@@ -1,6 +1,7 @@
 /** The actor that serves a spawned module on one thread. Each of its methods is a request. */
 import type { Behaviour, Context } from '../../../actor/actor.ts';
 import type { Handler } from '../../../actor/dispatch/dispatcher.ts';
+import { SKIPPED } from '../../../actor/layer.ts';
 import { CodedError } from '../../../errors.ts';
 import { LANES, type Protocol, request } from '../../../messaging/protocol.ts';
 import type { Routing } from '../../../messaging/wire.ts';
@@ -124,7 +125,7 @@ export class ModuleActor {
       const { ticket, turn, detail = 0 } = routing as Routing;
       const stream = name === REQUEST.pull ? this.#generators.find(streamOf(detail)) : undefined;
       const claim = stream?.claim ?? new Claim(context.clock);
-      if (!claim.begin(pool.tickets, ticket)) return [];
+      if (!claim.begin(pool.tickets, ticket)) return SKIPPED;
       // The turn begins with a character of its own, because a decoder of UTF-8 may drop a leading byte order mark.
       return handler(body, { key: turn?.slice(1), detail, claim, ticket: 0 });
     };
