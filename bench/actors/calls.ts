@@ -5,7 +5,6 @@ import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { isDeepStrictEqual } from 'node:util';
 import { endlessLoop } from '../cluster/under-load.ts';
 import { ROOT } from '../support/measure.ts';
 import { versionOfCheckout } from '../support/options.ts';
@@ -40,9 +39,9 @@ function dependency(library: string): Column {
 }
 
 function otherBuild(checkout: string): Column {
-  const title = `Potoroo ${versionOfCheckout(checkout)}`;
+  const title = `\`supervise\` of ${versionOfCheckout(checkout)}`;
   const path = createRequire(resolve(checkout, 'package.json')).resolve('potoroo/actors');
-  return { title, library: 'potoroo', bundle: pathToFileURL(path).href };
+  return { title, library: 'supervise', bundle: pathToFileURL(path).href };
 }
 
 function sample({ library, bundle }: Column, workload: string, calls: number): Sample | null {
@@ -59,11 +58,6 @@ function sample({ library, bundle }: Column, workload: string, calls: number): S
   }
 }
 
-/** A large body also goes to a pool of one. The peers have no such second way, so both rows have their samples. */
-function inPool(column: Column): Column {
-  return column.library === 'potoroo' ? { ...column, library: 'potoroo-pool' } : column;
-}
-
 interface Measured {
   readonly workload: Workload;
   readonly column: Column;
@@ -77,13 +71,11 @@ function takeSamples(
 ): Measured[] {
   // Fills the file and code caches.
   for (const column of columns) sample(column, 'serial', 1);
-  const pools = columns.filter(({ library }) => library === 'potoroo').map(inPool);
   const measured: Measured[] = [];
   for (let run = 0; run < flags.runs; run += 1) {
     for (const name of names) {
       const workload = WORKLOADS[name]!;
-      const turns = workload.large ? [...pools, ...columns] : columns;
-      for (const column of run % 2 === 0 ? turns : turns.toReversed()) {
+      for (const column of run % 2 === 0 ? columns : columns.toReversed()) {
         const result = sample(column, name, flags.calls);
         if (result !== null) measured.push({ workload, column, sample: result });
       }
@@ -95,7 +87,6 @@ function takeSamples(
 /** A row of the table: which samples it has, and which of their figures. */
 interface Figure {
   readonly title: string;
-  readonly isPooled?: boolean;
   has(workload: Workload): boolean;
   read(sample: Sample): number;
 }
@@ -111,14 +102,11 @@ function figuresOf(workload: Workload): Figure[] {
   const units: [string, keyof StageTime][] = [['µs', 'cpuUs']];
   if (large === 'transferred') units.push(['elapsed µs', 'elapsedUs']);
   return stages.flatMap(({ label }, stage) =>
-    (label === undefined ? [] : units).flatMap(([unit, field]) =>
-      (large ? [false, true] : [false]).map((isPooled) => ({
-        title: `${title}, ${label}${isPooled ? ', in a pool' : ''}, ${unit}`,
-        isPooled,
-        has: (other: Workload) => other === workload,
-        read: (sample: Sample) => sample.stages[stage]![field],
-      })),
-    ),
+    (label === undefined ? [] : units).map(([unit, field]) => ({
+      title: `${title}, ${label}, ${unit}`,
+      has: (other: Workload) => other === workload,
+      read: (sample: Sample) => sample.stages[stage]![field],
+    })),
   );
 }
 
@@ -126,21 +114,23 @@ export function measureCalls(
   names: readonly string[],
   flags: { runs: number; calls: number; beside: string | undefined },
 ): Comparison {
-  const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
+  const own = ['spawn', 'supervise'].map((library): Column => ({ title: `\`${library}\``, library }));
   const peers = ['piscina', 'tinypool', 'comlink'].map(dependency);
-  const columns = [own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
+  const columns = [...own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
   const measured = takeSamples(names, columns, flags);
   const workloads = names.map((name) => WORKLOADS[name]!);
   const figures = [...workloads.flatMap(figuresOf), ...(workloads.some(START.has) ? [START] : [])];
-  const rows = figures.map(({ title, isPooled, has, read }) => {
-    const cells = (isPooled ? columns.map(inPool) : columns).map((column) => ({
+  const ratios = own.map(({ title }) => ({
+    title: `${title} ÷ the best peer`,
+    own: title,
+    peers: peers.map((peer) => peer.title),
+  }));
+  const rows = figures.map(({ title, has, read }) => {
+    const cells = columns.map((column) => ({
       library: column.title,
-      isPeer: peers.includes(column),
-      samples: measured
-        .filter((one) => has(one.workload) && isDeepStrictEqual(one.column, column))
-        .map((one) => read(one.sample)),
+      samples: measured.filter((one) => has(one.workload) && one.column === column).map((one) => read(one.sample)),
     }));
-    return rowOf(title, cells, Math.min);
+    return rowOf(title, cells, ratios, Math.min);
   });
   return compare('CPU time of the whole process for an echo on one worker thread', rows);
 }

@@ -12,8 +12,8 @@ interface Summary {
 export interface Row {
   readonly row: string;
   readonly libraries: readonly Summary[];
-  /** The median of `potoroo/actors`, divided by that of the best other library. */
-  readonly beside_peers: number | undefined;
+  /** By their titles. */
+  readonly ratios: Readonly<Record<string, number>>;
 }
 
 /** One table of the result. */
@@ -24,16 +24,26 @@ export interface Comparison {
 
 interface Cell {
   readonly library: string;
-  readonly isPeer: boolean;
   readonly samples: readonly number[];
 }
 
-/** @param cells begin with that of `potoroo/actors` */
-export function rowOf(row: string, cells: readonly Cell[], best: (...medians: number[]) => number): Row {
+/** The median of one library, divided by the best median of some others. */
+export interface Ratio {
+  readonly title: string;
+  readonly own: string;
+  readonly peers: readonly string[];
+}
+
+export function rowOf(
+  row: string,
+  cells: readonly Cell[],
+  ratios: readonly Ratio[],
+  best: (...medians: number[]) => number,
+): Row {
   const libraries = cells.map(summarize);
-  const own = libraries[0]!.median;
-  const peers = libraries.filter((_, at) => cells[at]!.isPeer).map(({ median }) => median!);
-  return { row, libraries, beside_peers: own && Number((own / best(...peers)).toFixed(2)) };
+  const medianOf = (name: string): number => libraries.find(({ library }) => library === name)!.median!;
+  const compute = ({ own, peers }: Ratio): number => Number((medianOf(own) / best(...peers.map(medianOf))).toFixed(2));
+  return { row, libraries, ratios: Object.fromEntries(ratios.map((ratio) => [ratio.title, compute(ratio)])) };
 }
 
 function summarize({ library, samples }: Cell): Summary {
@@ -43,11 +53,11 @@ function summarize({ library, samples }: Cell): Summary {
 }
 
 export function compare(subject: string, rows: readonly Row[]): Comparison {
-  const cells = rows.map(({ row, libraries, beside_peers }) => [
+  const cells = rows.map(({ row, libraries, ratios }) => [
     row,
     ...libraries.map(({ median, min, max }) => (median === undefined ? '' : `${median} (${min} to ${max})`)),
-    beside_peers ?? '',
+    ...Object.values(ratios),
   ]);
-  const head = ['', ...rows[0]!.libraries.map(({ library }) => library), '÷ the best peer'];
+  const head = ['', ...rows[0]!.libraries.map(({ library }) => library), ...Object.keys(rows[0]!.ratios)];
   return { rows, text: `${subject}: the median, and the range of the samples.\n\n${table(head, cells)}` };
 }

@@ -11,7 +11,7 @@ export interface PoolSample {
 const CALLERS = 256;
 
 const LIBRARIES: Readonly<Record<string, () => Promise<{ startPool(tasks: number): JobPool | Promise<JobPool> }>>> = {
-  potoroo: () => import('./potoroo-pool.ts'),
+  potoroo: () => import('./spawn.ts'),
   piscina: () => import('./piscina.ts'),
   tinypool: () => import('./tinypool.ts'),
 };

@@ -10,11 +10,13 @@ const SAMPLE_TIMEOUT_MS = 600_000;
 
 /** `tasks` is a peer's `concurrentTasksPerWorker`. Above 1, a job may wait behind a slow one. */
 const COLUMNS = [
-  { title: '`potoroo/actors`', library: 'potoroo', tasks: 0 },
+  { title: '`spawn`', library: 'potoroo', tasks: 0 },
   ...['piscina', 'tinypool'].flatMap((library) =>
     [1, 128].map((tasks) => ({ title: `${library}, ${tasks} per worker`, library, tasks })),
   ),
 ];
+
+const RATIO = { title: '÷ the best peer', own: '`spawn`', peers: COLUMNS.slice(1).map(({ title }) => title) };
 
 const FIGURES = [
   { field: 'jobsPerSecond', unit: 'jobs a second', best: Math.max },
@@ -38,12 +40,11 @@ export function measurePools(
   }
   const rows = FIGURES.flatMap(({ field, unit, best }) =>
     workloads.map((workload) => {
-      const cells = COLUMNS.map(({ title, library }) => ({
+      const cells = COLUMNS.map(({ title }) => ({
         library: title,
-        isPeer: library !== 'potoroo',
         samples: samples.filter((one) => one.workload === workload && one.title === title).map((one) => one[field]),
       }));
-      return rowOf(`${POOL_WORKLOADS[workload]!.title}, ${unit}`, cells, best);
+      return rowOf(`${POOL_WORKLOADS[workload]!.title}, ${unit}`, cells, [RATIO], best);
     }),
   );
   return compare('A pool with one thread for each core, and 256 callers', rows);

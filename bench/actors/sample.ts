@@ -20,8 +20,8 @@ export interface Sample {
 const FILLERS_AT_ONCE = 64;
 
 const LIBRARIES: Readonly<Record<string, () => Promise<Library>>> = {
-  potoroo: async () => (await import('./potoroo.ts')).libraryOf({}),
-  'potoroo-pool': async () => (await import('./potoroo.ts')).libraryOf({ pool: { size: 1 } }),
+  spawn: () => import('./spawn.ts'),
+  supervise: () => import('./supervise.ts'),
   piscina: () => import('./piscina.ts'),
   tinypool: () => import('./tinypool.ts'),
   comlink: () => import('./comlink.ts'),

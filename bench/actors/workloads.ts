@@ -34,7 +34,7 @@ export interface Workload {
   readonly atOnce?: number;
   /** Polling for a reply does not pay on these. */
   readonly machine?: 'one core' | 'busy cores';
-  /** How a large body travels. These workloads also run in a pool of one. */
+  /** How a large body travels. */
   readonly large?: 'copied' | 'transferred';
 }
 
