@@ -1,6 +1,5 @@
 import { availableParallelism } from 'node:os';
 import type { JobPool } from './pool-workloads.ts';
-import type * as Self from './spawn.ts';
 import type { Bytes, Echo } from './workloads.ts';
 
 const { control, spawn, transfer }: typeof import('#runtime/index.ts') = await import(
@@ -13,7 +12,7 @@ export async function start(): Promise<Echo> {
 }
 
 export async function startTransfers(): Promise<Echo> {
-  const worker = await spawn<typeof Self>(import.meta.url);
+  const worker = await spawn<{ moved: typeof moved }>(import.meta.url);
   return { call: (body: Bytes) => worker.moved(moved(body)), stop: control(worker).stop };
 }
 

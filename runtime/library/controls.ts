@@ -9,12 +9,13 @@ import type { Sender } from './calls/sender.ts';
 import { integer, invalidSpec } from './checks.ts';
 import type { Children, Entry } from './children.ts';
 import type { Coordinator } from './coordinator.ts';
+import type { DisposableSystem } from './disposable-system.ts';
 import { statusOf } from './monitoring/status.ts';
 import { checkAddOptions, checkChild, checkSize, listenersCheck } from './schemas.ts';
 import { rejectForCaller } from './spawn/caller-errors.ts';
 import type { Kind } from './spawn/owner/options.ts';
 import { ModuleSpawner } from './spawn/owner/spawner.ts';
-import type { ChildStatus, DisposableSystem } from './system-types.ts';
+import type { ChildStatus } from './system-types.ts';
 import { throwUnwrapped } from './values/errors.ts';
 
 interface Parts {

@@ -1,4 +1,5 @@
-import type { ChildOptions, DisposableSystem, SuperviseOptions } from './system-types.ts';
+import type { DisposableSystem } from './disposable-system.ts';
+import type { ChildOptions, SuperviseOptions } from './system-types.ts';
 
 /**
  * Starts each actor on its own thread, in order, and resolves when all are ready. `await using` stops them.

@@ -5,7 +5,6 @@ import type { RestartPolicy } from '../supervision/child-spec.ts';
 import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
 import type { ActorMetrics, CrashEvent, Logger } from './monitoring/types.ts';
-import type { Spawner } from './spawn/types.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
 export interface ChildOptions<P extends Protocol = Protocol> {
@@ -105,6 +104,3 @@ export interface ActorSystem {
 export type AsyncDisposeKey = SymbolConstructor extends { readonly asyncDispose: infer Key extends symbol }
   ? Key
   : never;
-
-/** `await using` calls its `stop`. These methods are not in `ActorSystem`, which a program may implement itself. */
-export type DisposableSystem = ActorSystem & Spawner & Record<AsyncDisposeKey, () => Promise<void>>;

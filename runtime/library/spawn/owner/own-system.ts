@@ -1,7 +1,8 @@
 import { shapeOf, strictObject } from '../../checks.ts';
+import type { DisposableSystem } from '../../disposable-system.ts';
 import { anything, SUPERVISOR_OPTIONS } from '../../schemas.ts';
-import type { DisposableSystem, SuperviseOptions } from '../../system-types.ts';
-import { CONTROL, control } from '../spawn.ts';
+import type { SuperviseOptions } from '../../system-types.ts';
+import { CONTROL, control } from '../control.ts';
 import type { Spawned } from '../types.ts';
 import { keepingAlive } from './keep-alive.ts';
 import { type Kind, OPTIONS } from './options.ts';

@@ -10,9 +10,9 @@ import { checkChild, checkConfig, checkModule, checkSize, SHUTDOWN_MS } from '..
 import type { ChildStatus } from '../../system-types.ts';
 import { throwUnwrapped } from '../../values/errors.ts';
 import { describeArguments } from '../arguments.ts';
+import { CONTROL } from '../control.ts';
 import { createHandle } from '../handles.ts';
 import { type ModuleSetup, ownerProtocol } from '../protocol.ts';
-import { CONTROL } from '../spawn.ts';
 import { FileClaim } from '../store/object-file.ts';
 import type { Control } from '../types.ts';
 import { callees } from './forwarded-calls.ts';
