@@ -4,13 +4,16 @@ import type { AsyncDisposeKey, ChildOptions, ChildStatus, SuperviseOptions } fro
 /** The URL or the absolute path of a module. */
 export type ModuleLocation = NonNullable<ChildOptions['module']>;
 
+/** A `Buffer` loses its methods on the way. `slice` names the type in a way that every version of TypeScript accepts. */
+type Copied<V> = V extends Uint8Array ? ReturnType<Uint8Array['slice']> : V;
+
 type Reply<R> = 0 extends 1 & R
   ? Promise<R>
   : [R] extends [never]
     ? Promise<never>
     : [R] extends [AsyncGenerator<infer Item, infer End> | Generator<infer Item, infer End>]
-      ? AsyncGenerator<Item, End, void>
-      : Promise<Awaited<R>>;
+      ? AsyncGenerator<Copied<Item>, Copied<End>, void>
+      : Promise<Copied<Awaited<R>>>;
 
 type Method = (...args: never) => unknown;
 
