@@ -8,22 +8,25 @@ import { codeBlocks } from '#test/support/pages.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { checkActorsGuide } from './actors-guide.ts';
+import { checkActorsService } from './actors-service.ts';
 import { ACTORS_TARBALL } from './build.ts';
 import { type Project, workIn } from './project.ts';
 
 const MAX_INSTALLED_BYTES = 2_000_000;
 
-/** It follows the README's program, changes the build of a thread's entry point, and then needs a new thread. */
+/** It changes the build of a thread's entry point, and then needs a new thread. */
 const UPGRADE = `
-if (isMainThread) {
-  const { readFileSync, writeFileSync } = await import('node:fs');
-  const system = await supervise([{ protocol: counter, module: import.meta.url }], { logLevel: 'silent' });
-  const entry = 'node_modules/potoroo-actors/threads/actors-worker.js';
-  writeFileSync(entry, readFileSync(entry, 'utf8').replace('/* build ', '/* build 0'));
-  system.failed.catch(({ code }) => console.log(code));
-  await system.restartActor(counter).catch(() => {});
-  await system.stop();
-}`;
+import { readFileSync, writeFileSync } from 'node:fs';
+import { supervise } from 'potoroo-actors';
+import { counter } from './guide/protocols/protocol.js';
+
+const module = import.meta.resolve('./guide/protocols/counter.js');
+const system = await supervise([{ protocol: counter, module, config: { initial: 0 } }], { logLevel: 'silent' });
+const entry = 'node_modules/potoroo-actors/threads/actors-worker.js';
+writeFileSync(entry, readFileSync(entry, 'utf8').replace('/* build ', '/* build 0'));
+system.failed.catch(({ code }) => console.log(code));
+await system.restartActor(counter).catch(() => {});
+await system.stop();`;
 
 export async function checkActorsPackage(withNode: Project, context: ScenarioContext): Promise<void> {
   const project = { ...withNode, ...workIn(join(context.directory, "Zoë's actors")) };
@@ -54,17 +57,19 @@ export async function checkActorsPackage(withNode: Project, context: ScenarioCon
 
   symlinkSync(join(withNode.directory, 'node_modules/vitest'), join(directory, 'node_modules/vitest'));
   await checkActorsGuide(project, 'potoroo-actors');
+  await checkActorsService(project);
 
-  const [, program, output] = /^```js\n(.*?)^```$.*?^```text\n(.*?)^```$/ms.exec(read('README.md'))!;
-  await step('the program of its README runs, also with source maps', async () => {
-    assert.equal(codeBlocks('README.md', 'js').get('Supervise your own threads'), program);
-    write('counter.mjs', program!);
-    assert.equal(await run([process.execPath, 'counter.mjs']), output);
-    assert.equal(await run(['node', '--enable-source-maps', 'counter.mjs'], shellEnv), output);
+  await step('both READMEs begin with the five lines of the guide, which also run with source maps', async () => {
+    const program = codeBlocks('docs/develop/actors.md', 'ts').get('Run your own code as actors')!;
+    assert.equal(program.match(/^(?!\/\/).+/gm)?.length, 5);
+    assert.equal(codeBlocks('README.md', 'ts').get('Supervise your own threads'), program);
+    assert.equal(codeBlocks('scripts/release/actors-readme.md', 'ts').get('potoroo-actors'), program);
+    const [, output] = /^```text\n(.*?)^```$/ms.exec(read('README.md'))!;
+    assert.equal(await run(['node', '--enable-source-maps', 'guide/spawn/main.ts'], shellEnv), output);
   });
 
   await step('a program notices that the package was replaced', async () => {
-    write('upgrade.mjs', program + UPGRADE);
-    assert.equal(await run([process.execPath, 'upgrade.mjs']), `${output}INSTALLATION_CHANGED\n`);
+    write('upgrade.mjs', UPGRADE);
+    assert.equal(await run([process.execPath, 'upgrade.mjs']), 'INSTALLATION_CHANGED\n');
   });
 }
