@@ -32,8 +32,9 @@ export class Call implements Outgoing, PendingAsk {
   isSignalOnlySkip = false;
   /** The instance of a pool that must get it, if it is not free to choose. */
   boundTo: string | undefined = undefined;
-  /** The instance to which a pool has last offered it. */
+  /** The instance to which a pool has last offered it, and the ticket of that offer. */
   offeredTo = '';
+  offerTicket = 0;
   /** Both are infinite for a one-way message, and for a request that may wait without a limit. */
   timeoutMs = Infinity;
   deadlineMs = Infinity;

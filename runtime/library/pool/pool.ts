@@ -176,6 +176,7 @@ export class Pool {
     const body = call.lendBody(isIdle);
     const routing = { ticket: offer.ticket, key: job.key, origin, turn: given?.turn, detail: given?.detail };
     call.offeredTo = connection.member.protocol.name;
+    call.offerTicket = offer.ticket;
     job.isPinned = !call.canBeSent;
     // The link keeps no time, because an instance is busy until it answers, even if the caller has given up.
     connection.post({ op, type, lane, trace, sentUs, deadlineMs, weight, routing }, body, {

@@ -51,8 +51,8 @@ export type Pulled = { readonly isDone: false } | { readonly isDone: true; reado
 export type Forwarded = {
   /** Numbers the calls and streams of one thread. */
   readonly id: number;
-  /** The method that makes the call, while that is running. `ticket` stays issued until it ends. */
-  readonly caller: { readonly ticket: number; readonly key: string | undefined } | undefined;
+  /** The method that makes the call, while that is running. `ticket` stays issued until it ends. See `RunningMethod`. */
+  readonly caller: { readonly ticket: number; readonly offer: number; readonly key: string | undefined } | undefined;
 } & (
   | {
       readonly step: 'call' | 'open';

@@ -29,6 +29,8 @@ export interface CallRequest {
   readonly isForwarded?: boolean;
   /** When another thread made it, or UNTIMED. */
   readonly sentUs?: number;
+  /** Called before it is sent. */
+  readonly onAccept?: ((call: Call) => void) | undefined;
   /** Called when its method has ended, or will not run. Its commit may follow. @param thread empty if it reached none */
   readonly onAnswer?: ((thread: string) => void) | undefined;
 }
@@ -95,6 +97,7 @@ export class Calls {
     call.sentUs = request.sentUs ?? call.sentUs;
     call.boundTo = request.thread;
     pending.call = call;
+    request.onAccept?.(call);
     this.#load.calls++;
     this.#load.bytes += call.weight;
     holdProcess();

@@ -1,5 +1,6 @@
 /** Makes the calls that a module's threads make through handles. They pass this thread like any call to a pool. */
 import { CodedError, toErrorRecord } from '../../../errors.ts';
+import type { Call } from '../../calls/call.ts';
 import type { Connection } from '../../calls/connection.ts';
 import { isIssued } from '../../calls/tickets.ts';
 import { wrapError } from '../../values/errors.ts';
@@ -25,6 +26,8 @@ interface Exchange {
   readonly key: string | undefined;
   readonly controller: AbortController | undefined;
   generator?: AsyncGenerator;
+  /** The request that makes the call, or opens the stream. */
+  call?: Call;
 }
 
 export class ForwardedCalls {
@@ -73,6 +76,9 @@ export class ForwardedCalls {
           key,
           args: { ...message.args, signal: exchange.controller?.signal },
           isForwarded: true,
+          onAccept: (call: Call) => {
+            exchange.call = call;
+          },
           sentUs,
         };
         // The object's next call may begin while this one waits for its commit.
@@ -91,12 +97,14 @@ export class ForwardedCalls {
   }
 
   /** @throws CALL_CYCLE */
-  #addWait({ caller }: Forwarded, { link, member }: Connection, { callee, key }: Exchange): Wait | undefined {
+  #addWait({ caller }: Forwarded, { link, member }: Connection, exchange: Exchange): Wait | undefined {
     if (caller === undefined) return undefined;
+    const { callee, key } = exchange;
     const wait = {
       from: this.#own.resourceOf(caller.key),
-      method: `${member.protocol.name} ${caller.ticket}`,
+      method: `${member.protocol.name} ${caller.offer}`,
       to: callee.resourceOf(key),
+      servedBy: () => exchange.call && `${exchange.call.offeredTo} ${exchange.call.offerTicket}`,
       isLive: () => !link.isClosed && isIssued(member.tickets, caller.ticket),
     };
     if (waits.add(wait)) return wait;

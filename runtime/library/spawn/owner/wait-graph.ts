@@ -13,37 +13,52 @@ export interface Resource {
 /** A call that has not been answered. Its caller counts as waiting for it, whether it awaits it or not. */
 export interface Wait {
   readonly from: Resource;
-  /** Tells the running methods of `from` apart. */
+  /** The id of the calling method. No other method or resource has it. */
   readonly method: string;
   readonly to: Resource;
+  /** The id that the called method has once it runs, if that is known yet. */
+  servedBy(): string | undefined;
   /** False once the calling method has ended. */
   isLive(): boolean;
 }
 
+type Edge = Pick<Wait, 'method' | 'to'>;
+
 export class WaitGraph {
-  /** By the id of the resource that waits. */
+  /** By the id of the resource that waits, and also by that of the method. */
   readonly #waits = new Map<string, Set<Wait>>();
 
   /** Returns false, and adds nothing, if the call could never begin. */
   add(wait: Wait): boolean {
-    this.#waits.getOrInsertComputed(wait.from.id, () => new Set()).add(wait);
-    if (!this.#isStuck(wait.to)) return true;
+    for (const id of [wait.from.id, wait.method]) this.#waits.getOrInsertComputed(id, () => new Set()).add(wait);
+    if (!this.#isStuck(this.#targetOf(wait))) return true;
     this.remove(wait);
     return false;
   }
 
   remove(wait: Wait): void {
-    const waits = this.#waits.get(wait.from.id);
-    if (waits?.delete(wait) && waits.size === 0) this.#waits.delete(wait.from.id);
+    for (const id of [wait.from.id, wait.method]) {
+      const waits = this.#waits.get(id);
+      if (waits?.delete(wait) && waits.size === 0) this.#waits.delete(id);
+    }
+  }
+
+  /** A call that has begun waits for its own method, however many others the resource could still run. */
+  #targetOf(wait: Wait): Resource {
+    const id = wait.servedBy();
+    return id !== undefined && this.#waits.has(id) ? { id, capacity: 1 } : wait.to;
   }
 
   /** A resource is stuck if each method that it can run waits for a resource that is stuck. */
   #isStuck(start: Resource): boolean {
     if (!this.#waits.has(start.id)) return false;
     const reached = new Map([[start.id, start]]);
-    const stuck = new Map<string, { capacity: number; waits: Wait[] }>();
+    const stuck = new Map<string, { capacity: number; waits: Edge[] }>();
     for (const { id, capacity } of reached.values()) {
-      const waits = [...(this.#waits.get(id) ?? [])].filter((wait) => wait.isLive());
+      const all = this.#waits.get(id);
+      if (all === undefined || all.size < capacity) continue;
+      const live = all.values().filter((wait) => wait.isLive());
+      const waits = live.map((wait) => ({ method: wait.method, to: this.#targetOf(wait) })).toArray();
       if (countMethods(waits) < capacity) continue;
       stuck.set(id, { capacity, waits });
       for (const { to } of waits) reached.getOrInsert(to.id, to);
@@ -58,6 +73,6 @@ export class WaitGraph {
   }
 }
 
-function countMethods(waits: readonly Wait[]): number {
+function countMethods(waits: readonly Edge[]): number {
   return new Set(waits.map(({ method }) => method)).size;
 }

@@ -18,6 +18,8 @@ import { type Forwarded, type ForwardedReply, LANE, MAX_BODY } from '../protocol
 /** A method that is running. The owner must know which ones wait for which calls, to find a deadlock. */
 export interface RunningMethod {
   readonly key: string | undefined;
+  /** The pool's ticket for the call that it serves. */
+  readonly offer: number;
   /** 0 until its first call of a handle, and undefined once it has ended. */
   ticket: number | undefined;
 }
@@ -78,7 +80,7 @@ export class Forwarder implements Target {
   #send(step: Step): Promise<unknown> {
     const method = this.#running.getStore();
     if (method?.ticket === 0 && !this.#tickets.isExhausted) method.ticket = this.#tickets.issue();
-    const caller = method?.ticket ? { ticket: method.ticket, key: method.key } : undefined;
+    const caller = method?.ticket ? { ticket: method.ticket, offer: method.offer, key: method.key } : undefined;
     return new Promise<unknown>((resolve, reject) => {
       const outbox = this.#outbox;
       if (outbox.closure === undefined && outbox.hasRoom(LANE)) {

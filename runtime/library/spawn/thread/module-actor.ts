@@ -127,7 +127,7 @@ export class ModuleActor {
       const claim = stream?.claim ?? new Claim(context.clock);
       if (!claim.begin(pool.tickets, ticket)) return SKIPPED;
       // The turn begins with a character of its own, because a decoder of UTF-8 may drop a leading byte order mark.
-      return handler(body, { key: turn?.slice(1), detail, claim, ticket: 0 });
+      return handler(body, { key: turn?.slice(1), detail, claim, offer: ticket, ticket: 0 });
     };
   }
 
