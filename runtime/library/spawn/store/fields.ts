@@ -1,5 +1,5 @@
 /** The saved form of an object's fields. A value is refused if it would come back as something else. */
-import { deserialize, serialize } from 'node:v8';
+import { DefaultDeserializer, serialize } from 'node:v8';
 import { CodedError } from '../../../errors.ts';
 import { classNameOf, isDense, isObject, viewClass } from '../../values/kinds.ts';
 
@@ -25,12 +25,23 @@ export function encodeFields(fields: Record<string, unknown>, className: string)
 }
 
 export function decodeFields(fields: Fields): Record<string, unknown> {
-  // A typed array is restored as a view of its source, and the object may write to it.
-  return typeof fields === 'string' ? JSON.parse(fields) : deserialize(new Uint8Array(fields));
+  if (typeof fields === 'string') return JSON.parse(fields);
+  const deserializer = new CopyingDeserializer(fields);
+  deserializer.readHeader();
+  return deserializer.readValue();
 }
 
 export function areSame(a: Fields, b: Fields): boolean {
   return a === b || (typeof a !== 'string' && typeof b !== 'string' && Buffer.compare(a, b) === 0);
+}
+
+/** Node.js restores a typed array as a view of the source. An object may write to it, or use its whole buffer. */
+class CopyingDeserializer extends DefaultDeserializer {
+  _readHostObject(): ArrayBufferView {
+    const view: ArrayBufferView = Reflect.get(DefaultDeserializer.prototype, '_readHostObject').call(this);
+    const buffer = view.buffer.slice(view.byteOffset, view.byteOffset + view.byteLength);
+    return Buffer.isBuffer(view) ? Buffer.from(buffer) : new (viewClass(classNameOf(view)))(buffer);
+  }
 }
 
 class Walk {
