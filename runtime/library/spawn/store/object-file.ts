@@ -14,6 +14,7 @@ const FORMAT_VERSION = 1;
 
 const SCHEMA = `
 CREATE TABLE objects (key TEXT PRIMARY KEY, version INTEGER NOT NULL, fields ANY NOT NULL, checksum INTEGER NOT NULL) STRICT;
+CREATE INDEX spare_keys ON objects (key);
 CREATE TABLE owner (number INTEGER NOT NULL) STRICT;
 CREATE TABLE commits (owner INTEGER, thread TEXT, number INTEGER NOT NULL, PRIMARY KEY (owner, thread)) STRICT, WITHOUT ROWID;
 INSERT INTO owner VALUES (0);
@@ -44,7 +45,6 @@ export interface SavedObject {
 }
 
 interface Row extends SavedObject {
-  readonly key: string | Uint8Array;
   readonly checksum: number;
 }
 
@@ -111,15 +111,13 @@ export class ObjectFile {
     }
   }
 
-  /** SQLite has no checksums. A row whose key is damaged would look absent, but is then next to where it is sought. */
+  /** SQLite has no checksums. A damaged index could hide a row, so a key is absent only if the spare index agrees. */
   load(key: string): SavedObject | undefined {
-    const { select, selectNeighbours } = this.#statements;
+    const { select, selectSpare } = this.#statements;
     return reading(this.access.path, () => {
-      const row = select.get(key) as Omit<Row, 'key'> | undefined;
-      const rows = row ? [{ ...row, key }] : (selectNeighbours.all(key) as unknown as Row[]);
-      if (rows.some((one) => one.checksum !== checksumOf(one.key, one)))
-        throw new Error(`the row of ${JSON.stringify(key)}, or one beside it, does not match its checksum`);
-      return row;
+      const row = select.get(key) as Row | undefined;
+      if (row ? row.checksum === checksumOf(key, row) : selectSpare.get(key) === undefined) return row;
+      throw new Error(`the row of ${JSON.stringify(key)} is damaged`);
     });
   }
 
@@ -162,12 +160,11 @@ function open(path: string, timeout: number): Database {
 }
 
 function prepareStatements(database: Database) {
-  const columns = 'CAST(key AS BLOB) AS key, version, fields, checksum';
   return {
-    select: database.prepare('SELECT version, fields, checksum FROM objects WHERE key = ?'),
-    selectNeighbours: database.prepare(`
-      SELECT * FROM (SELECT ${columns} FROM objects WHERE objects.key < ?1 ORDER BY objects.key DESC LIMIT 1) UNION ALL
-      SELECT * FROM (SELECT ${columns} FROM objects WHERE objects.key > ?1 ORDER BY objects.key LIMIT 1)`),
+    select: database.prepare(
+      'SELECT version, fields, checksum FROM objects INDEXED BY sqlite_autoindex_objects_1 WHERE key = ?',
+    ),
+    selectSpare: database.prepare('SELECT 1 FROM objects INDEXED BY spare_keys WHERE key = ?'),
     begin: database.prepare('BEGIN IMMEDIATE'),
     countCommit: database.prepare(`
       INSERT INTO commits SELECT number, ?, ? FROM owner WHERE number = ?
@@ -217,8 +214,9 @@ function lastCommit(database: Database, owner: number, thread: string): number {
   return Number(database.prepare(LAST_COMMIT).get(owner, thread)?.number ?? 0);
 }
 
-function checksumOf(key: string | Uint8Array, { version, fields }: SavedObject): number {
-  return crc32(fields, crc32(key, version));
+/** It covers the type of the fields too, because one bit of a row turns text into a blob. */
+function checksumOf(key: string, { version, fields }: SavedObject): number {
+  return crc32(fields, crc32(key, version)) + (typeof fields === 'string' ? 0 : 1);
 }
 
 function reading<T>(path: string, work: () => T): T {
