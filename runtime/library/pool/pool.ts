@@ -110,6 +110,11 @@ export class Pool {
     }
   }
 
+  /** For a pool that will not run them, because an instance has ended for good. */
+  failWaiting(): void {
+    for (const job of this.#takeWaiting()) this.#fail(job, this.#interrupted(false, undefined));
+  }
+
   /** For a pool that has stopped. Returns the calls of the main thread, none of which has begun. */
   recall(): Call[] {
     const waiting = this.#takeWaiting();

@@ -158,12 +158,13 @@ export class Calls {
 
   #send(pending: PendingCall): void {
     const { call } = pending;
+    const { outbox } = this.#parts;
     pending.unlisten?.();
     pending.isSent = true;
     // To reject it now would send the key's next call from within this one, and so on.
     const { signal } = call;
-    if (signal?.aborted) afterIo(() => call.reject(aborted(this.#parts.outbox.to.protocol.name, signal)));
-    else if (!this.#parts.outbox.send(call)) afterIo(() => call.reject(this.#parts.describeEnd()));
+    if (signal?.aborted) afterIo(() => call.reject(aborted(outbox.to.protocol.name, signal)));
+    else if (outbox.closure !== undefined || !outbox.send(call)) afterIo(() => call.reject(this.#parts.describeEnd()));
   }
 }
 

@@ -30,6 +30,7 @@ export interface SupervisedPool {
   resize(size: number): Promise<void>;
   /** See `Pool.shareAmong`. */
   shareAmong(count: number): void;
+  failWaiting(): void;
   remove(): Promise<void>;
 }
 
@@ -165,6 +166,10 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
       this.#calls?.admitForwarded();
       return packBody(await reply, 'the reply to a handle', MAX_BODY);
     };
+    // After too many crashes, the other threads finish their methods, which may be waiting for a key of the dead one.
+    endpoint.watchers.add(() => {
+      if (this.#calls && this.#pool.outbox.closure !== undefined) this.#pool.failWaiting();
+    });
     return { ask: { forward: forward as never }, stop: () => this.#awaitCommits() };
   }
 

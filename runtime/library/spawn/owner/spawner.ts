@@ -119,6 +119,7 @@ export class ModuleSpawner {
         return supervisor.resize(name, size).catch(throwUnwrapped);
       },
       shareAmong: (count) => entry.router!.pool?.shareAmong(count),
+      failWaiting: () => entry.router!.pool?.failWaiting(),
       // A supervisor that has given up has stopped the pool already.
       remove: () => supervisor.remove(name).catch(() => undefined),
     };
