@@ -19,7 +19,7 @@ interface Entry {
 interface Parts {
   readonly clock: Clock;
   readonly idleMs: number | undefined;
-  readonly store: { readonly type: SavedClass; readonly commits: GroupCommit } | undefined;
+  readonly store: { readonly type: SavedClass; readonly commits: Pick<GroupCommit, 'load' | 'save'> } | undefined;
   create(key: string): object;
   dispose(object: object): void;
 }
@@ -83,7 +83,7 @@ export class KeyedObjects {
     this.#idle.delete(key);
     if (store && (this.#recent.size >= MAX_RECENT.objects || this.#recentBytes >= MAX_RECENT.bytes)) this.#evict();
     this.#recent.set(key, entry);
-    this.#recentBytes += entry.saved?.fields.length ?? 0;
+    this.#recentBytes += key.length + (entry.saved?.fields.length ?? 0);
     if (idleMs !== undefined) this.#cancelTimer ??= clock.after(idleMs, () => this.#evict());
     return entry;
   }
