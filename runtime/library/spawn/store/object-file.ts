@@ -2,7 +2,7 @@
  * The SQLite file of a pool's keyed objects. It is a stored format, which docs/reference/spawn.md describes. No other
  * module uses `node:sqlite`, and a program without a file never loads it.
  */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import type { DatabaseSync as Database } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { CodedError } from '../../../errors.ts';
@@ -63,9 +63,11 @@ export class FileClaim {
       this.#database = open(path, OWNER_BUSY_MS);
       opened.push(this.#database);
       this.path = realpathSync(path);
-      // Nothing is created beside a file of another kind.
-      isEmpty(this.#database, path);
-      this.#lock = open(`${this.path}-lock`, 0);
+      const lockPath = `${this.path}-lock`;
+      // Nothing is created beside a file of another kind. But a file that may have an owner is read only under the lock:
+      // if that owner has lost its POSIX locks on it, closing this connection would delete its write-ahead log.
+      if (!existsSync(lockPath)) isEmpty(this.#database, path);
+      this.#lock = open(lockPath, 0);
       opened.push(this.#lock);
       lock(this.#lock, path);
       this.owner = takeOver(this.#database, isEmpty(this.#database, path));
