@@ -135,9 +135,10 @@ export class Calls {
     const { key, call, isSent } = pending;
     pending.unlisten?.();
     pending.onAnswer?.(call.offeredTo);
+    // The gate comes first, because sending the key's next call may read the notes that follow this reply.
+    const isHeld = isFromMethod && this.gate.hold(call.offeredTo, pending);
     if (key !== undefined && isSent) this.#lines.answered(key);
-    if (isFromMethod && this.#parts.hasFile) this.gate.pass(call.offeredTo, pending);
-    else pending.release();
+    if (!isHeld) pending.release();
   }
 
   settled({ call }: PendingCall): void {

@@ -18,11 +18,11 @@ export class CommitGate {
     this.#batches.set(thread, { commit, replies: [] });
   }
 
-  /** Releases the reply at once if all that its call may have seen is saved. */
-  pass(thread: string, reply: HeldReply): void {
+  /** Returns false, and keeps nothing, if all that the reply's call may have seen is saved. */
+  hold(thread: string, reply: HeldReply): boolean {
     const batch = this.#batches.get(thread);
-    if (batch === undefined) reply.release();
-    else batch.replies.push(reply);
+    batch?.replies.push(reply);
+    return batch !== undefined;
   }
 
   /** @param findFailure returns the error of the held replies, if the commit with this number has not been saved */
