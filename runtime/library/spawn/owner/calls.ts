@@ -25,8 +25,8 @@ export interface CallRequest {
   readonly stream?: number;
   /** The thread that must get it. */
   readonly thread?: string | undefined;
-  /** True if a method has made it, through a handle. */
-  readonly isForwarded?: boolean;
+  /** The module that has made it through a handle, if one has. */
+  readonly origin?: object;
   /** When another thread made it, or UNTIMED. */
   readonly sentUs?: number;
   /** Called before it is sent. */
@@ -116,12 +116,12 @@ export class Calls {
     this.#deferred = [];
   }
 
-  /** Lets the deferred calls of other methods go on, because a running method may now be waiting for those. */
-  admitForwarded(): void {
-    const forwarded = this.#deferred?.filter(({ isForwarded }) => isForwarded) ?? [];
-    if (forwarded.length === 0 || this.hasSettledKeys) return;
-    this.#deferred = this.#deferred!.filter(({ isForwarded }) => !isForwarded);
-    for (const pending of forwarded) this.#lines.add(pending.key!, pending);
+  /** Lets the deferred calls go on that a running method may now be waiting for. */
+  admit(isAwaited: (origin: object | undefined) => boolean): void {
+    if (this.#deferred === undefined || this.hasSettledKeys) return;
+    const groups = Map.groupBy(this.#deferred, ({ origin }) => isAwaited(origin));
+    this.#deferred = groups.get(false) ?? [];
+    for (const pending of groups.get(true) ?? []) this.#lines.add(pending.key!, pending);
   }
 
   resume(): void {
@@ -180,18 +180,18 @@ class PendingCall implements Caller, HeldReply {
   unlisten: (() => void) | undefined = undefined;
   // It keeps no arguments, because they have been copied.
   readonly key: string | undefined;
-  readonly isForwarded: boolean;
+  readonly origin: object | undefined;
   readonly onAnswer: CallRequest['onAnswer'];
   readonly #calls: Calls;
   readonly #settler: Settler;
   #reply: unknown;
   #error: CodedError | undefined;
 
-  constructor(calls: Calls, { key, isForwarded = false, onAnswer }: CallRequest, settler: Settler) {
+  constructor(calls: Calls, { key, origin, onAnswer }: CallRequest, settler: Settler) {
     this.#calls = calls;
     this.#settler = settler;
     this.key = key;
-    this.isForwarded = isForwarded;
+    this.origin = origin;
     this.onAnswer = onAnswer;
   }
 

@@ -6,6 +6,7 @@ import { isIssued } from '../../calls/tickets.ts';
 import { wrapError } from '../../values/errors.ts';
 import type { Forwarded, ForwardedReply } from '../protocol.ts';
 import type { CallRequest } from './calls.ts';
+import { ModuleGraph } from './module-graph.ts';
 import { type Resource, type Wait, WaitGraph } from './wait-graph.ts';
 
 /** A spawned module, as the callers on other threads need it. */
@@ -15,10 +16,13 @@ export interface Callee {
   /** Rejects with an error that may still be wrapped. */
   send(request: CallRequest): Promise<unknown>;
   read(request: CallRequest): AsyncGenerator;
+  /** Called when some module has begun to wait for another. */
+  admitAwaited(): void;
 }
 
 /** A handle can be passed between the modules of different supervisors, so these are for the whole thread. */
 export const callees = new Map<number, Callee>();
+export const modules = new ModuleGraph<object>();
 const waits = new WaitGraph();
 
 interface Exchange {
@@ -31,8 +35,6 @@ interface Exchange {
 }
 
 export class ForwardedCalls {
-  /** The calls that the module's threads wait for. */
-  pending = 0;
   readonly #own: Callee;
   /** By the thread's name, and then by their ids. */
   readonly #exchanges = new Map<string, Map<number, Exchange>>();
@@ -42,13 +44,10 @@ export class ForwardedCalls {
   }
 
   async serve(message: Forwarded, from: Connection, sentUs: number): Promise<ForwardedReply> {
-    this.pending++;
     try {
       return { value: await this.#step(message, from, sentUs) };
     } catch (error) {
       return { error: toErrorRecord(wrapError(error)) };
-    } finally {
-      this.pending--;
     }
   }
 
@@ -66,6 +65,7 @@ export class ForwardedCalls {
     let result: IteratorResult<unknown> | undefined;
     let wait: Wait | undefined;
     const endWait = (): void => wait && waits.remove(wait);
+    if (modules.add(this.#own, exchange.callee)) for (const callee of callees.values()) callee.admitAwaited();
     try {
       if (step === 'return') return await exchange.generator!.return(undefined);
       wait = this.#addWait(message, from, exchange);
@@ -75,7 +75,7 @@ export class ForwardedCalls {
           method,
           key,
           args: { ...message.args, signal: exchange.controller?.signal },
-          isForwarded: true,
+          origin: this.#own,
           onAccept: (call: Call) => {
             exchange.call = call;
           },
@@ -89,6 +89,7 @@ export class ForwardedCalls {
       return result;
     } finally {
       endWait();
+      modules.remove(this.#own, exchange.callee);
       if (result?.done !== false) {
         exchanges.delete(id);
         void exchange.generator?.return(undefined);

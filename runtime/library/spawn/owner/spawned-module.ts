@@ -16,7 +16,7 @@ import type { Address, Target } from '../handles.ts';
 import { type Declaration, type Forwarded, MAX_BODY, NOTE, REQUEST } from '../protocol.ts';
 import type { FileClaim } from '../store/object-file.ts';
 import { type CallRequest, Calls, type Settler, withUnsaved } from './calls.ts';
-import { type Callee, ForwardedCalls } from './forwarded-calls.ts';
+import { type Callee, ForwardedCalls, modules } from './forwarded-calls.ts';
 import { keepingAlive } from './keep-alive.ts';
 import { type OpenStream, Streams } from './streams.ts';
 import type { Resource } from './wait-graph.ts';
@@ -112,6 +112,10 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
     return this.#streams.read(request);
   }
 
+  admitAwaited(): void {
+    this.#calls?.admit(this.#isAwaited);
+  }
+
   resourceOf(key: string | undefined): Resource {
     const { id, concurrency } = this.#parts;
     return concurrency === undefined
@@ -162,9 +166,8 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
       const connection = endpoint.connectionTo(from);
       // Its thread has ended since.
       if (connection === undefined) return [];
-      const reply = this.#forwarded.serve(unpackValue(body) as Forwarded, connection, sentUs);
-      this.#calls?.admitForwarded();
-      return packBody(await reply, 'the reply to a handle', MAX_BODY);
+      const reply = await this.#forwarded.serve(unpackValue(body) as Forwarded, connection, sentUs);
+      return packBody(reply, 'the reply to a handle', MAX_BODY);
     };
     // After too many crashes, the other threads finish their methods, which may be waiting for a key of the dead one.
     endpoint.watchers.add(() => {
@@ -195,11 +198,14 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   }
 
   #accept(request: CallRequest, settler: Settler, isContinuation: boolean): void {
-    // One of the module's own methods may be waiting for this call, directly or through other modules.
-    const isAwaited = isContinuation || (request.isForwarded === true && this.#forwarded.pending > 0);
+    const isAwaited = isContinuation || this.#isAwaited(request.origin);
     if (this.#stopping && !isAwaited) throw this.#describeEnd();
     this.#calls!.accept(request, settler, !isAwaited || this.#calls!.hasSettledKeys);
   }
+
+  /** True if one of the module's own methods may be waiting for a call from there. */
+  readonly #isAwaited = (origin: object | undefined): boolean =>
+    origin !== undefined && modules.isWaitingFor(this, origin);
 
   /** A loop that repeats the call must not keep the event loop from removing the cause. */
   #refuse(error: unknown, reject: Settler['reject']): void {

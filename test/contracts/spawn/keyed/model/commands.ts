@@ -16,6 +16,8 @@ export interface Command {
   readonly calls?: readonly Command[] | undefined;
   /** Whether a module without keys makes the call. */
   readonly isRelayed?: boolean | undefined;
+  /** Makes the reply too large for the shared memory between threads. */
+  readonly isLarge?: boolean | undefined;
   /** 0 aborts its signal right after the call. */
   readonly abortMs?: number | undefined;
   /** For one of the next commits of its thread. */
@@ -34,7 +36,8 @@ export async function perform(command: Command, caller: string, ...[ledgers, rel
   if (abortMs === 0) controller!.abort();
   else if (controller) setTimeout(() => controller.abort(), abortMs);
   try {
-    record({ is: 'resolved', id, view: await reply });
+    const { length, last } = await reply;
+    record({ is: 'resolved', id, view: { length, last } });
     if (controller?.signal.aborted) mark('resolved after an abort');
   } catch (error) {
     const { code, data, message } = error as CodedError;

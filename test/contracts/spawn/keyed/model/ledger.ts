@@ -18,6 +18,7 @@ export default class Ledger {
   run(command: Command, ledgers: Handles[0], relay: Handles[1], _signal?: AbortSignal): View | Promise<View> {
     const { id, action, waitMs, calls = [], fault } = command;
     const view = { length: this.ids.length, last: this.ids.at(-1) ?? null };
+    if (command.isLarge && action !== 'throw') Object.assign(view, { padding: 'x'.repeat(100_000) });
     if (action !== 'read') this.ids.push(id);
     if (fault) arm(fault);
     if (waitMs === undefined && calls.length === 0) return this.#end(action, view);

@@ -41,6 +41,7 @@ export class Traffic {
       waitMs: dice.oneIn(4) ? dice.below(8) : undefined,
       calls: Array.from({ length }, () => this.#any(depth - 1)),
       isRelayed: dice.oneIn(8),
+      isLarge: dice.oneIn(20),
       abortMs: dice.oneIn(6) ? dice.below(4) : undefined,
     });
   }
