@@ -12,9 +12,8 @@ import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { potoroo, potorooJson } from '#test/support/command.ts';
 import { floodWithGossip } from '#test/support/faults/gossip-flood.ts';
 import { fetchText } from '#test/support/http.ts';
-import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
 import { TestNetwork } from '#test/support/networks/test-network.ts';
-import { FaultyValidator } from './missed-blocks.ts';
+import { FaultyValidator, PACED_BLOCKS } from './missed-blocks.ts';
 
 /** Commands that affect a whole network of four validators and a full node. It must restart no actor and lose nothing. */
 
@@ -29,7 +28,7 @@ let sender: string;
 let recipient: string;
 
 before(async () => {
-  network = await TestNetwork.start(temporaryDirectory(), { validators: 4, fullNodes: 1, genesis: WITH_OUTAGES });
+  network = await TestNetwork.start(temporaryDirectory(), { validators: 4, fullNodes: 1, ...PACED_BLOCKS });
   [sender, recipient] = network.accounts as [string, string];
 });
 

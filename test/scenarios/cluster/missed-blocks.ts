@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { listBlocks } from '#api/routes/blocks.ts';
 import { getHealth } from '#api/routes/node.ts';
 import { ChainAudit } from '#test/support/checks/chain-audit.ts';
@@ -12,17 +11,29 @@ import { potoroo } from '#test/support/command.ts';
 import { setConfig } from '#test/support/edit-config.ts';
 import { MovedSigner } from '#test/support/faults/moved-signer.ts';
 import { fetchText } from '#test/support/http.ts';
-import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import type { TestNetwork, TestNetworkOptions } from '#test/support/networks/test-network.ts';
 import { DelayedLink } from '../node-turnover/link.ts';
 
 const [OBSERVER, OTHER, VICTIM, SENTRY] = [1, 3, 4, 5];
-/** The blocks that a fault costs at least, and the time between them. */
+/** The blocks that a fault costs at least. */
 const MISSED_BLOCKS = 6;
-const PAUSE_MS = 200;
+
+/**
+ * A node blames what took most of the time between two blocks. If a block could follow at once, that would be the node's
+ * ordinary signing or waiting as often as the fault.
+ */
+export const PACED_BLOCKS = {
+  genesis: { ...WITH_OUTAGES, block_interval_ms: 600 },
+  config: { consensus: { early_blocks: false } },
+} satisfies TestNetworkOptions;
 
 type Counts = Record<string, number>;
 
-/** The last validator of a network with one full node. It has a remote signer, and one link through that node. */
+/**
+ * The last validator of a network with `PACED_BLOCKS` and one full node. It has a remote signer, and one link through
+ * that node.
+ */
 export class FaultyValidator {
   readonly #network: TestNetwork;
   readonly #link: DelayedLink;
@@ -169,7 +180,6 @@ export class FaultyValidator {
   async #advanceUntilLatest(count: number, list: 'missed' | 'signers'): Promise<void> {
     const from = await this.#network.height(OBSERVER);
     await this.#network.advanceUntil(`${count} blocks with the validator in ${list}`, async () => {
-      await sleep(PAUSE_MS);
       const judged = (await this.#latestBlocks(count + 1)).slice(1);
       return judged.every((block) => block.height > from && this.#isIn(block[list]));
     });
