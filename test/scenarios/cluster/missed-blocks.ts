@@ -18,6 +18,11 @@ import { DelayedLink } from '../node-turnover/link.ts';
 const [OBSERVER, OTHER, VICTIM, SENTRY] = [1, 3, 4, 5];
 /** The blocks that a fault costs at least. */
 const MISSED_BLOCKS = 6;
+/**
+ * The same for a held link. A hold must end within `SLOW_PEER_TIMEOUT_MS`, or the nodes replace the connection with one
+ * that is not held. A block takes almost 4 s if the validator leads its first round.
+ */
+const HELD_BLOCKS = 4;
 
 /**
  * A node blames what took most of the time between two blocks. If a block could follow at once, that would be the node's
@@ -84,7 +89,7 @@ export class FaultyValidator {
     ] as const) {
       await provoke(name, cause, async () => {
         link.hold(direction);
-        await this.#missBlocks().finally(() => link.restore());
+        await this.#missBlocks(HELD_BLOCKS).finally(() => link.restore());
       });
     }
     await provoke('its database does not write', 'late_execution', async () => {
@@ -167,8 +172,8 @@ export class FaultyValidator {
     await work().finally(() => node.signal('SIGCONT'));
   }
 
-  #missBlocks(): Promise<unknown> {
-    return this.#advanceUntilLatest(MISSED_BLOCKS, 'missed');
+  #missBlocks(count = MISSED_BLOCKS): Promise<unknown> {
+    return this.#advanceUntilLatest(count, 'missed');
   }
 
   async #signsAgain(): Promise<void> {
