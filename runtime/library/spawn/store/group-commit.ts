@@ -28,6 +28,8 @@ export class GroupCommit {
   #unsaved = new Map<string, SavedObject>();
   #changes = 0;
   #sinceMs = 0;
+  /** The error of the commit that is crashing the thread. */
+  #error: unknown;
 
   constructor(file: ObjectFile, parts: Parts) {
     this.#file = file;
@@ -39,8 +41,10 @@ export class GroupCommit {
     return this.#unsaved.get(key) ?? this.#file.load(key);
   }
 
-  /** Call this before the reply of the call that made the change. */
+  /** Call this before the reply of the call that made the change. @throws the error of a commit that has failed */
   save(key: string, object: SavedObject): void {
+    // That commit may yet prove to be saved. The owner then releases its replies, and this one would be among them.
+    if (this.#error !== undefined) throw this.#error;
     this.#unsaved.set(key, object);
     if (this.#changes++ > 0) return;
     this.#sinceMs = this.#parts.clock.monotonicMs();
@@ -61,6 +65,7 @@ export class GroupCommit {
     try {
       if (mayGrow || !this.#tryCommit(waitedMs)) afterIo(this.#commitWhenDue);
     } catch (error) {
+      this.#error = error;
       this.close();
       fail(error);
     }

@@ -54,9 +54,9 @@ export class KeyedObjects {
     const reply = packReply();
     entry.isRunning = false;
     if (state === undefined || isSame(state, entry.saved)) return reply;
+    store!.commits.save(key, state);
     this.#recentBytes += state.fields.length - (entry.saved?.fields.length ?? 0);
     entry.saved = state;
-    store!.commits.save(key, state);
     return reply;
   }
 

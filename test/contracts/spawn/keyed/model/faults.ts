@@ -10,10 +10,14 @@ const STATEMENTS = {
   commit: /^\s*COMMIT/,
 };
 
+/** After a failed commit, the thread goes on for a moment. Methods that wait for this end within it. */
+export const failure = Promise.withResolvers<void>();
+
 const EFFECTS = {
   exit: () => process.exit(1),
   hang: () => sleep(Infinity),
   throw(): never {
+    failure.resolve();
     throw new Error('injected I/O error');
   },
   kill: () => process.kill(process.pid, 'SIGKILL'),

@@ -1,7 +1,7 @@
 /** A keyed object whose state is the list of the calls that have changed it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, type Handles, perform } from './commands.ts';
-import { arm } from './faults.ts';
+import { arm, failure } from './faults.ts';
 import { mark, type View } from './journal.ts';
 
 export default class Ledger {
@@ -23,7 +23,7 @@ export default class Ledger {
     if (fault) arm(fault);
     if (waitMs === undefined && calls.length === 0) return this.#end(action, view);
     const work = calls.map((call) => perform(call, id, ledgers, relay));
-    return Promise.all([sleep(waitMs), ...work]).then(() => this.#end(action, view));
+    return Promise.all([Promise.race([sleep(waitMs), failure.promise]), ...work]).then(() => this.#end(action, view));
   }
 
   list(): string[] {

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep, setImmediate as yieldToLoop } from 'node:timers/promises';
 import { control, PATIENT, spawn, spawnKeyed } from '../library.ts';
 import { type Command, perform } from './commands.ts';
-import { nameOf } from './faults.ts';
+import { type Fault, nameOf } from './faults.ts';
 import { mark } from './journal.ts';
 import type Ledger from './ledger.ts';
 import { Dice, type Disturbance, type Ending, type Life } from './plan.ts';
@@ -61,6 +61,12 @@ function resize(): Promise<void> {
   return control(ledgers).resize(1 + ((size + dice.below(2)) % 3));
 }
 
+/** Some methods are still running when it occurs. */
+function inject(fault: Fault): Promise<unknown> {
+  const slow = Array.from({ length: 6 }, (_, at) => traffic.plain({ key: `slow${at}`, waitMs: 50 }));
+  return Promise.all([...slow, traffic.plain({ fault })].map(call));
+}
+
 /** Each thread then has a slow commit, and methods that end before, during and after it. */
 function exceedCrashLimit(): Promise<unknown> {
   const fault = { effect: 'delay', when: dice.oneIn(2) ? 'before' : 'after', statement: 'commit', skips: 0 } as const;
@@ -69,7 +75,7 @@ function exceedCrashLimit(): Promise<unknown> {
 }
 
 async function attempt(event: Disturbance | Ending): Promise<unknown> {
-  if (typeof event !== 'string') return amidCalls(() => call(traffic.plain({ fault: event })));
+  if (typeof event !== 'string') return amidCalls(() => inject(event));
   switch (event) {
     case 'exit in a method':
       return amidCalls(() => call(traffic.plain({ action: 'exit' })));

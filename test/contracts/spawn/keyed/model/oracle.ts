@@ -24,7 +24,8 @@ export function checkLedgers(journal: readonly Entry[], ledgers: Ledgers): void 
     const isSaved = entry.is === 'resolved' && appends;
     assert.equal(ids.includes(id), isSaved, `${subject} is ${isSaved ? 'not saved' : 'saved'}`);
     if (entry.is === 'rejected') {
-      assert.ok(CODES.includes(entry.code), `${subject} has an unexpected code`);
+      // That is the code of a method that ends between a failed commit and the crash.
+      assert.ok(CODES.includes(entry.code) || entry.code === 'STORE_FAILED', `${subject} has an unexpected code`);
       // A stopping thread refuses the calls of its handles by itself.
       if (INTERRUPTIONS.includes(entry.code) && calls.get(id)!.caller === 'main')
         assert.equal(entry.saved, false, `${subject} does not say that it is unsaved`);
