@@ -18,8 +18,15 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   };
 }
 
-/** Has the name, code and cause of Node's own error. */
-export function aborted(peer: string, { reason }: AbortSignal): CodedError {
-  const error = new CodedError('ABORT_ERR', `The request to ${peer} was cancelled.`, { peer }, { cause: reason });
+export const NOT_BEGUN = { has_begun: false };
+
+/** Has the name, code and cause of Node's own error. @param data further facts, such as that the call had not begun */
+export function aborted(peer: string, { reason }: AbortSignal, data: object = {}): CodedError {
+  const error = new CodedError(
+    'ABORT_ERR',
+    `The request to ${peer} was cancelled.`,
+    { peer, ...data },
+    { cause: reason },
+  );
   return Object.assign(error, { name: 'AbortError' });
 }

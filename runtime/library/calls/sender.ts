@@ -9,7 +9,7 @@ import type { ActorHandle, AskOptions, EmitOptions, TellOptions } from '../defin
 import { isTracingCalls, traceOneWay, traceRequest } from '../monitoring/channels.ts';
 import { findMember, isClosing, isStopped, listenersOf, MAIN, type Member } from '../registry.ts';
 import { packBody, packValue } from '../values/values.ts';
-import { aborted, onAbort } from './abort.ts';
+import { aborted, NOT_BEGUN, onAbort } from './abort.ts';
 import { Call, type Caller } from './call.ts';
 import type { Endpoint } from './endpoint.ts';
 import { type Refusal, refused } from './failures.ts';
@@ -142,7 +142,7 @@ export class Sender {
     const key = to.isPool ? hashKey(options?.key) : NO_KEY;
     // A pool on this thread has tickets of its own.
     const needsTicket = signal !== undefined && !(to.isPool && this.#endpoint.localPools);
-    if (signal?.aborted) throw aborted(to.protocol.name, signal);
+    if (signal?.aborted) throw aborted(to.protocol.name, signal, NOT_BEGUN);
     if (!this.isStarted) throw refused('ACTOR_RESTARTED', to.protocol.name);
     if (this.#refusalOf(outbox, lane) || (needsTicket && this.#tickets.isExhausted)) throw this.#errorOf(outbox);
     const call = new Call(OP.ask, index, lane, packBody(body, type, to), request);

@@ -4,7 +4,7 @@ import { Deadlines } from '../../messaging/deadlines.ts';
 import { timedOut } from '../../messaging/link.ts';
 import { LANES, type Lane } from '../../messaging/protocol.ts';
 import { NO_KEY } from '../../messaging/wire.ts';
-import { aborted, onAbort } from '../calls/abort.ts';
+import { aborted, NOT_BEGUN, onAbort } from '../calls/abort.ts';
 import type { Call } from '../calls/call.ts';
 import type { Connection } from '../calls/connection.ts';
 import type { Endpoint } from '../calls/endpoint.ts';
@@ -125,7 +125,8 @@ export class Pool {
 
   #abort(job: PoolJob, signal: AbortSignal): void {
     const { isSignalOnlySkip, lane } = job.call;
-    if (!isSignalOnlySkip || this.#queues.get(lane)!.takeBack(job)) this.#fail(job, aborted(this.#name, signal));
+    if (this.#queues.get(lane)!.takeBack(job)) this.#fail(job, aborted(this.#name, signal, NOT_BEGUN));
+    else if (!isSignalOnlySkip) this.#fail(job, aborted(this.#name, signal));
   }
 
   #takeWaiting(): PoolJob[] {
@@ -175,7 +176,7 @@ export class Pool {
   #send(connection: Connection, job: PoolJob, offer: Offer<PoolJob>): boolean {
     const { call, origin } = job;
     const { op, type, lane, trace, sentUs, deadlineMs, weight, signal, routing: given } = call;
-    if (signal?.aborted) this.#fail(job, aborted(this.#name, signal));
+    if (signal?.aborted) this.#fail(job, aborted(this.#name, signal, NOT_BEGUN));
     const isIdle = call.hasBuffers && connection.sent.hasFinished();
     if (!call.canBeSent || !connection.accept(KIND.request)) return false;
     const body = call.lendBody(isIdle);

@@ -25,28 +25,31 @@ export interface Target {
 
 const ADDRESS = Symbol('address');
 
-/** It has real functions and is no proxy, so it is not thenable, and a misspelt method is a `TypeError`. */
+/**
+ * It has real functions and is no proxy, so it is not thenable, and a misspelt method is a `TypeError`. They are bound
+ * functions, because the error for a handle inside a value quotes the source of one.
+ */
 export function createHandle(target: Target, address: Address): object {
   const handle: Record<PropertyKey, unknown> = { [ADDRESS]: address };
   if (address.isKeyed && address.key === undefined) {
-    const { module, name, methods } = address;
-    handle.for = (key: unknown) => createHandle(target, { module, name, methods, isKeyed: true, key: checkedKey(key) });
+    handle.for = createObjectHandle.bind(null, target, address);
     return handle;
   }
-  for (const { name, isGenerator } of address.methods) {
-    handle[name] = isGenerator
-      ? (...args: unknown[]) => stream(target, address, name, args)
-      : (...args: unknown[]) => call(target, address, name, args);
-  }
+  for (const { name, isGenerator } of address.methods)
+    handle[name] = isGenerator ? stream.bind(null, target, address, name) : call.bind(null, target, address, name);
   return handle;
 }
 
-function call(target: Target, address: Address, method: string, args: unknown[]): Promise<unknown> {
+function createObjectHandle(target: Target, { module, name, methods }: Address, key: unknown): object {
+  return createHandle(target, { module, name, methods, isKeyed: true, key: checkedKey(key) });
+}
+
+function call(target: Target, address: Address, method: string, ...args: unknown[]): Promise<unknown> {
   if (!isTracingCalls()) return target.call(address, method, args);
   return traceRequest(address.name, method, target.call.bind(target, address, method, args));
 }
 
-function stream(target: Target, address: Address, method: string, args: unknown[]): AsyncGenerator {
+function stream(target: Target, address: Address, method: string, ...args: unknown[]): AsyncGenerator {
   const items = target.stream(address, method, args);
   return isTracingCalls() ? traceStream(address.name, method, items) : items;
 }

@@ -2,7 +2,7 @@
 import { afterIo } from '../../../clock.ts';
 import { CodedError } from '../../../errors.ts';
 import { NO_KEY, OP } from '../../../messaging/wire.ts';
-import { aborted, onAbort } from '../../calls/abort.ts';
+import { aborted, NOT_BEGUN, onAbort } from '../../calls/abort.ts';
 import { Call, type Caller } from '../../calls/call.ts';
 import { hashKey } from '../../calls/options.ts';
 import type { Outbox } from '../../calls/outbox.ts';
@@ -84,7 +84,7 @@ export class Calls {
     const { outbox, types } = this.#parts;
     const { method, args, key, stream = 0 } = request;
     const { name } = outbox.to.protocol;
-    if (args.signal?.aborted) throw aborted(name, args.signal);
+    if (args.signal?.aborted) throw aborted(name, args.signal, NOT_BEGUN);
     if (outbox.closure !== undefined) throw this.#parts.describeEnd();
     if (this.#load.calls >= MAX_PENDING.calls || this.#load.bytes >= MAX_PENDING.bytes) throw overloaded(name);
     const pending = new PendingCall(this, request, settler);
@@ -106,7 +106,7 @@ export class Calls {
       return;
     }
     // Once it has been sent, the pool follows the signal.
-    if (args.signal) pending.unlisten = onAbort(args.signal, () => call.reject(aborted(name, args.signal!)));
+    if (args.signal) pending.unlisten = onAbort(args.signal, () => call.reject(aborted(name, args.signal!, NOT_BEGUN)));
     if (this.#deferred && mayBeDeferred) this.#deferred.push(pending);
     else this.#lines.add(key, pending);
   }
@@ -164,7 +164,7 @@ export class Calls {
     pending.isSent = true;
     // To reject it now would send the key's next call from within this one, and so on.
     const { signal } = call;
-    if (signal?.aborted) afterIo(() => call.reject(aborted(outbox.to.protocol.name, signal)));
+    if (signal?.aborted) afterIo(() => call.reject(aborted(outbox.to.protocol.name, signal, NOT_BEGUN)));
     else if (outbox.closure !== undefined || !outbox.send(call)) afterIo(() => call.reject(this.#parts.describeEnd()));
   }
 }

@@ -9,7 +9,10 @@ export type Kind = 'spawn' | 'spawnKeyed';
 
 const MAX_CONCURRENCY = 1_024;
 
-const path = expect<string>('a path or a file URL', (value) => typeof value === 'string' && value !== '');
+const path = expect<string>(
+  'a path or a file URL. To keep the objects in memory, leave it out',
+  (value) => typeof value === 'string' && value !== '' && value !== ':memory:',
+);
 
 /** It becomes absolute, because the working directory may change before a thread restarts. */
 const file: Check<string> = (value, name) => {

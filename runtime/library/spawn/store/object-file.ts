@@ -2,10 +2,11 @@
  * The SQLite file of a pool's keyed objects. It is a stored format, which docs/reference/spawn.md describes. No other
  * module uses `node:sqlite`, and a program without a file never loads it.
  */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import type { DatabaseSync as Database } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { CodedError } from '../../../errors.ts';
+import { attempt } from '../../../util/attempt.ts';
 import type { Fields } from './fields.ts';
 
 /** "Poto" in ASCII. */
@@ -60,14 +61,14 @@ export class FileClaim {
   constructor(path: string) {
     const opened: Database[] = [];
     try {
-      this.#database = open(path, OWNER_BUSY_MS);
+      this.#database = open(createPrivate(path), OWNER_BUSY_MS);
       opened.push(this.#database);
       this.path = realpathSync(path);
       const lockPath = `${this.path}-lock`;
       // Nothing is created beside a file of another kind. But a file that may have an owner is read only under the lock:
       // if that owner has lost its POSIX locks on it, closing this connection would delete its write-ahead log.
       if (!existsSync(lockPath)) isEmpty(this.#database, path);
-      this.#lock = open(lockPath, 0);
+      this.#lock = open(createPrivate(lockPath), 0);
       opened.push(this.#lock);
       lock(this.#lock, path);
       this.owner = takeOver(this.#database, isEmpty(this.#database, path));
@@ -155,6 +156,13 @@ export function failure(action: 'open' | 'read' | 'write', path: string, cause: 
   const advice = 'Check its directory, its permissions and the free space. If it is damaged, restore a backup.';
   const message = `Cannot ${action} ${path}: ${(cause as Error).message}. ${advice}`;
   return new CodedError('STORE_FAILED', message, { file: path }, { cause });
+}
+
+/** Creates the file if it is absent, for this user only. SQLite gives its further files the same mode. Returns the path. */
+function createPrivate(path: string): string {
+  // A file that exists is not opened, because closing it would end this process's locks on it.
+  attempt(() => writeFileSync(path, '', { flag: 'wx', mode: 0o600 }));
+  return path;
 }
 
 function open(path: string, timeout: number): Database {

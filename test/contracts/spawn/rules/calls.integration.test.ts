@@ -51,6 +51,7 @@ test("a handle has the methods of a class or a module's functions, and values ar
   assert.deepEqual([await jobs.list(), await jobs.list(...values)], [[], values]);
   const refused = [jobs.echo(() => 1), jobs.echo({ counter }), jobs.returnGenerator() as unknown as Promise<never>];
   for (const { code } of await Promise.all(refused.map(errorOf))) assert.equal(code, 'VALUE_UNSUPPORTED');
+  await assert.rejects(jobs.echo([counter]), { message: /handle must be a whole argument/ });
 });
 
 test('CommonJS modules and default objects are found, and what cannot be served is refused', async (t) => {
@@ -151,7 +152,10 @@ test('a signal cancels a loop that never awaits, also through a handle, and skip
       ['ABORT_ERR', 'enough', 'AbortError'],
     );
     await jobs.echo();
-    assert.equal(read(skipped), 0);
+    assert.deepEqual(
+      [read(skipped), (await waiting).data.has_begun, (await running).data.has_begun],
+      [0, false, undefined],
+    );
   }
 });
 

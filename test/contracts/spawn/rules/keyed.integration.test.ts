@@ -1,7 +1,7 @@
 /** The rules of keyed objects in docs/reference/spawn.md. The model in ../keyed/ combines them with faults. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { control, errorOf, inline, LIBRARY, newFile, PATIENT, spawnAccounts, spawnKeyed, times } from './library.ts';
 import { newFlag, raise, raised, read } from './modules/flags.ts';
@@ -178,13 +178,15 @@ test('two objects that wait for each other do not hang, and the refused one is r
   assert.deepEqual([await accounts.for('a').deposit(0), await accounts.for('b').deposit(0)].sort(), [-1, 1]);
 });
 
-test('a file has one owner, under any of its names', async (t) => {
+test('a file is private, and has one owner under any of its names', async (t) => {
   const file = newFile(t);
   const first = await spawnAccounts({ file });
   symlinkSync(file, `${file}.link`);
   for (const name of [file, `${file}.link`])
     await assert.rejects(spawnAccounts({ file: name }), { code: 'STORE_IN_USE' });
   await first.for('ada').deposit(5);
+  for (const suffix of ['', '-wal', '-shm', '-lock']) assert.equal(statSync(file + suffix).mode & 0o077, 0);
+  await assert.rejects(spawnAccounts({ file: ':memory:' }), { code: 'ACTOR_SPEC_INVALID' });
   await control(first).stop();
   await using second = await spawnAccounts({ file: new URL(`file://${file}.link`) });
   assert.equal(await second.for('ada').deposit(0), 5);

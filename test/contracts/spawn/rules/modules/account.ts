@@ -11,10 +11,10 @@ class Money {
 
 /** Runs the hook in place of this thread's next COMMIT. */
 function atNextCommit(hook: (commit: () => unknown) => unknown): void {
-  const { run } = StatementSync.prototype;
+  const run: (...values: never[]) => unknown = StatementSync.prototype.run;
   StatementSync.prototype.run = function (this: StatementSync, ...values: never[]) {
     if (this.sourceSQL !== 'COMMIT') return run.apply(this, values);
-    StatementSync.prototype.run = run;
+    StatementSync.prototype.run = run as never;
     return hook(() => run.apply(this, values));
   } as never;
 }
