@@ -4,8 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, it, type TestContext } from 'node:test';
-import { newFile } from '../rules/library.ts';
-import { type CodedError, spawnLists } from './library.ts';
+import { type CodedError, newFile, spawnLists } from './library.ts';
 
 /** Never write this file again: every later release must open it as it is. */
 const FORMAT_1 = readFileSync(new URL('./fixtures/format-1.sqlite', import.meta.url));

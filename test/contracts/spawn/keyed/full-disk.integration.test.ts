@@ -1,8 +1,7 @@
 /** The kernel refuses the owner's writes beyond a size, as it would on a full disk. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { newFile } from '../rules/library.ts';
-import { spawnLists } from './library.ts';
+import { newFile, spawnLists } from './library.ts';
 import { startOwner } from './owner.ts';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'];

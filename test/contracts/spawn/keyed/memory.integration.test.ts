@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { newFile } from '../rules/library.ts';
+import { newFile } from './library.ts';
 import type { Sample } from './programs/many-keys-process.ts';
 
 const PROGRAM = fileURLToPath(import.meta.resolve('./programs/many-keys-process.ts'));

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import { PATIENT, spawnKeyed, TIMEOUT_MS } from './library.ts';
+import { PATIENT, spawnKeyed } from './library.ts';
 import { nameOf } from './model/faults.ts';
 import { type Entry, readJournal } from './model/journal.ts';
 import type Ledger from './model/ledger.ts';
@@ -25,7 +25,7 @@ async function live(life: Life, file: string, journal: string): Promise<void> {
   const child = spawn(process.execPath, [PROGRAM, file, JSON.stringify(life)], {
     env: { ...process.env, JOURNAL: journal },
     stdio: ['ignore', 'inherit', 'inherit'],
-    timeout: TIMEOUT_MS,
+    timeout: PATIENT.timeoutMs,
   });
   const isKilled = typeof life.ending !== 'string' || life.ending === 'kill during calls';
   const [code, signal] = await once(child, 'exit');

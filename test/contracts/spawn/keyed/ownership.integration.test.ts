@@ -1,8 +1,7 @@
 /** One process owns a file, even after it has lost its POSIX locks. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { newFile } from '../rules/library.ts';
-import { spawnLists } from './library.ts';
+import { newFile, spawnLists } from './library.ts';
 import { startOwner } from './owner.ts';
 
 it('a second process is refused until the owner has ended, and does not touch its file', async (t) => {

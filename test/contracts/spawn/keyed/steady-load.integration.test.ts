@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { times } from '../rules/library.ts';
-import { control, PATIENT, spawn, spawnKeyed, TIMEOUT_MS } from './library.ts';
+import { control, PATIENT, spawn, spawnKeyed, times } from './library.ts';
 import type * as Front from './programs/front.ts';
 import type Middle from './programs/middle.ts';
 
 const LOOPS = 4;
 
 it('a resize and a disposal end while another module keeps calling objects that call a third', {
-  timeout: TIMEOUT_MS,
+  timeout: PATIENT.timeoutMs,
 }, async () => {
   const options = { ...PATIENT, concurrency: LOOPS };
   await using back = await spawn<Middle>(import.meta.resolve('./programs/middle.ts'), options);

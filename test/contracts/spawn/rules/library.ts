@@ -8,7 +8,8 @@ import type Account from './modules/account.ts';
 import type Counter from './modules/counter.ts';
 import type * as Jobs from './modules/jobs.ts';
 
-export const LIBRARY = import.meta.resolve('potoroo/actors');
+/** ACTORS_BUNDLE names the URL of another build. */
+export const LIBRARY = process.env.ACTORS_BUNDLE ?? import.meta.resolve('potoroo/actors');
 export const { control, spawn, spawnKeyed, supervise, transfer }: typeof Library = await import(LIBRARY);
 
 /** Only a broken rule reaches these times, also on a starved machine. */

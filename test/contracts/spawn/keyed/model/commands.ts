@@ -1,9 +1,7 @@
 /** The calls of the model. Any thread makes them in the same way, and records their outcomes. */
-import type { CodedError, Keyed, Remote } from '../library.ts';
+import type { CodedError, Keyed } from '../library.ts';
 import type { Fault } from './faults.ts';
-import { mark, record } from './journal.ts';
-import type Ledger from './ledger.ts';
-import type * as Relay from './relay.ts';
+import { mark, record, type View } from './journal.ts';
 
 export interface Command {
   readonly id: string;
@@ -24,7 +22,15 @@ export interface Command {
   readonly fault?: Fault | undefined;
 }
 
-export type Handles = [ledgers: Keyed<Ledger>, relay: Remote<typeof Relay>];
+interface Ledger {
+  run(command: Command, ledgers: Keyed<Ledger>, relay: Relay, signal?: AbortSignal): View | Promise<View>;
+}
+
+interface Relay {
+  pass(command: Command, ...handles: Handles): Promise<void>;
+}
+
+export type Handles = [ledgers: Keyed<Ledger>, relay: Relay];
 
 /** Never rejects. */
 export async function perform(command: Command, caller: string, ...[ledgers, relay]: Handles): Promise<void> {

@@ -1,7 +1,7 @@
 /** One process of the model. Its arguments are the file and a `Life`. It judges nothing, and only keeps the journal. */
 import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep, setImmediate as yieldToLoop } from 'node:timers/promises';
-import { control, PATIENT, spawn, spawnKeyed } from '../library.ts';
+import { control, PATIENT, spawn, spawnKeyed, times } from '../library.ts';
 import { type Command, perform } from './commands.ts';
 import { type Fault, nameOf } from './faults.ts';
 import { mark } from './journal.ts';
@@ -27,7 +27,8 @@ const [relay, ledgers] = await Promise.all([
     file: process.argv[2]!,
     flush: dice.oneIn(2),
     pool: life.pool,
-    idleMs: IDLE_MS,
+    // A resize must evict objects that are not idle.
+    ...((life.disturbances.includes('eviction') || !life.disturbances.includes('resize')) && { idleMs: IDLE_MS }),
     // The short period avoids the backoff.
     ...(life.ending === 'crash limit' ? { maxRestarts: 0 } : { maxRestarts: 1_000, restartPeriodMs: 1 }),
   }),
@@ -56,9 +57,18 @@ async function amidCalls(work: () => unknown): Promise<void> {
   await Promise.all(running);
 }
 
-function resize(): Promise<void> {
-  const size = control(ledgers).status().pool.instances.length;
-  return control(ledgers).resize(1 + ((size + dice.below(2)) % 3));
+function sizeOfPool(): number {
+  return control(ledgers).status().pool.instances.length;
+}
+
+/** Some keys leave a thread, change, and return to it. */
+async function growAndShrink(): Promise<void> {
+  const touchManyKeys = () => times(40, (at) => call(traffic.plain({ key: `moving${at}` })));
+  await touchManyKeys();
+  for (const size of [sizeOfPool() + 1, 1 + dice.below(sizeOfPool())]) {
+    await amidCalls(() => control(ledgers).resize(size));
+    await touchManyKeys();
+  }
 }
 
 /** Some methods are still running when it occurs. */
@@ -89,13 +99,13 @@ async function attempt(event: Disturbance | Ending): Promise<unknown> {
       await amidCalls(exceedCrashLimit);
       break;
     case 'resize':
-      await amidCalls(resize);
+      await growAndShrink();
       break;
     case 'disposal':
       await amidCalls(control(ledgers).stop);
       break;
     case 'disposal during a resize':
-      await amidCalls(() => Promise.all([resize(), control(ledgers).stop()]));
+      await amidCalls(() => Promise.all([control(ledgers).resize(sizeOfPool() + 1), control(ledgers).stop()]));
       break;
     case 'kill during calls':
       await amidCalls(async () => {

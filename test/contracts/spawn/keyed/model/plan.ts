@@ -44,7 +44,7 @@ export function drawPlan(seed: number): Life[] {
   const disturbances = dice.shuffled<Disturbance>([
     ...(['exit', 'hang', 'throw'] as const).flatMap(faultsOf),
     ...(['exit in a method', 'hang in a method', 'eviction', 'eviction'] as const),
-    ...Array<Disturbance>(6).fill('resize'),
+    ...Array<Disturbance>(4).fill('resize'),
   ]);
   const endings: Ending[] = [...faultsOf('kill'), 'kill during calls', 'disposal', 'disposal during a resize'];
   const lives = endings.map((ending, at) => ({
