@@ -110,7 +110,7 @@ export class Pool {
     }
   }
 
-  /** For a pool that will not run them, because an instance has ended for good. */
+  /** For a pool that will not run them, because an instance has ended permanently. */
   failWaiting(): void {
     for (const job of this.#takeWaiting()) this.#fail(job, this.#interrupted(false, undefined));
   }
