@@ -19,8 +19,8 @@ const [OBSERVER, OTHER, VICTIM, SENTRY] = [1, 3, 4, 5];
 /** The blocks that a fault costs at least. */
 const MISSED_BLOCKS = 6;
 /**
- * The same for a held link. A hold must end within `SLOW_PEER_TIMEOUT_MS`, or the nodes replace the connection with one
- * that is not held. A block takes almost 4 s if the validator leads its first round.
+ * The same for a held link. A hold must end within `SLOW_PEER_TIMEOUT_MS`, or the nodes drop the connection, which is
+ * another fault. A block takes almost 4 s if the validator leads its first round.
  */
 const HELD_BLOCKS = 4;
 
@@ -57,8 +57,10 @@ export class FaultyValidator {
     const link = await DelayedLink.open(network.node(SENTRY).ports.p2p, 0);
     const signer = await MovedSigner.from(network.home(VICTIM), join(network.directory, 'signer'));
     setConfig(network.home(SENTRY), { p2p: { private_peers: [network.node(VICTIM).address] } });
+    // The sentry keeps dialling the validator's former port, and such a connection would bypass the link.
+    const p2p = { listen: ['/ip4/127.0.0.1/tcp/0'], peers: [], sentries: [link.multiaddr] };
     // A frozen node answers the scrape of `status` when it resumes, and would cache those old counts.
-    setConfig(network.home(VICTIM), { p2p: { peers: [], sentries: [link.multiaddr] }, telemetry: { cache_ms: 0 } });
+    setConfig(network.home(VICTIM), { p2p, telemetry: { cache_ms: 0 } });
     await network.control('start', SENTRY);
     await network.restartAs(VICTIM, 'process');
     const validator = new FaultyValidator(network, link, signer);
