@@ -21,6 +21,7 @@ const ABANDONED = 'Catch `MESSAGES_ABANDONED` from';
 const EMPTY_REPLY = 'A reply of `null` or `undefined`';
 const WAITS = 'now wait for the restart';
 const CATCH = ".catch((error: { code?: string }) => { if (error.code !== 'MESSAGES_ABANDONED') throw error; })";
+const FORMER_STATUS = JSON.stringify(['name', 'up', 'restarts', 'slowHandler', 'pool', 'pending', 'instances']);
 const ACTORS = 'test/contracts/actors';
 const CLIENT_TEST = 'sdk/client/client.test.ts';
 const PAYMENTS_TEST = 'sdk/client/transactions/payments.integration.test.ts';
@@ -103,7 +104,7 @@ export const EDITS: readonly Edit[] = [
   ...["'b'", "'named'"].map((name) => ({
     file: 'runtime/library/children.test.ts',
     from: `deepEqual(system.status(), [{ name: ${name}`,
-    to: `partialDeepStrictEqual(system.status(), [{ name: ${name}`,
+    to: `deepEqual(JSON.parse(JSON.stringify(system.status(), ${FORMER_STATUS})), [{ name: ${name}`,
     step: 'Compare only those that you need',
   })),
   ...[

@@ -1,6 +1,9 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type * as Actors from '#runtime/index.ts';
 import type * as Children from '#runtime/library/children.ts';
 import type * as Schemas from '#runtime/library/schemas.ts';
+import type * as Spawn from '#runtime/library/spawn/owner/options.ts';
 import { importLibrary } from '../import-from.ts';
 import { type Defaults, flatten } from './compare.ts';
 
@@ -17,8 +20,18 @@ export async function readActorDefaults(checkout: string, compiled: string): Pro
   return flatten('actors ', {
     ChildOptions: { ...resolved, handlerTimeoutMs: Object(specs[0]!.config).handlerLimit },
     SuperviseOptions: checkOptions({}, 'options'),
+    ...(await readSpawnDefaults(compiled)),
     message: message(),
     request: request(),
     'largest value': (children.registry ?? Object(children).roster).map(({ maxBytes }) => maxBytes),
   });
+}
+
+/** Empty for a release without `spawn`. */
+async function readSpawnDefaults(compiled: string): Promise<object> {
+  if (!existsSync(join(compiled, 'runtime/library/spawn'))) return {};
+  const { OPTIONS } = await importLibrary<typeof Spawn>(compiled, '#runtime/library/spawn/owner/options.ts');
+  const resolve = (checks: (typeof OPTIONS)[Spawn.Kind]): object =>
+    Object.fromEntries(Object.entries(checks).map(([name, check]) => [name, check(undefined, name)]));
+  return { SpawnOptions: resolve(OPTIONS.spawn), SpawnKeyedOptions: resolve(OPTIONS.spawnKeyed) };
 }

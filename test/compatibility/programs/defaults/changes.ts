@@ -30,6 +30,27 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     step: 'Pass `{ mayDrop: true }`',
   },
   ...Object.entries({
+    'SpawnOptions.pool': 'none -> 1',
+    'SpawnOptions.timeoutMs': 'none -> 30000',
+    'SpawnOptions.concurrency': 'none -> 1',
+    'SpawnKeyedOptions.pool': 'none -> 1',
+    'SpawnKeyedOptions.timeoutMs': 'none -> 30000',
+    'SpawnKeyedOptions.flush': 'none -> true',
+    'SpawnKeyedOptions.file': 'a new option without a probe',
+    'SpawnKeyedOptions.idleMs': 'a new option without a probe',
+  }).map(([option, change]) => ({
+    name: `actors ${option}`,
+    change,
+    reason: '`spawn` and `spawnKeyed` are new, so no program relies on their defaults.',
+    step: null,
+  })),
+  {
+    name: 'actors SuperviseOptions.logger',
+    change: 'a new option without a probe',
+    reason: 'Without a logger, the lines still go to standard error.',
+    step: null,
+  },
+  ...Object.entries({
     'QueryOptions.height': ['/v1/query/account', `"address":"${'a1'.repeat(20)}","height":0`],
     'request of referenda': ['/v1/query/referenda', '"height":0,"per_page":100,"page":1'],
   }).map(([probe, [path, fields]]) => ({
