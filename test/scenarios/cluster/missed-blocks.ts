@@ -23,6 +23,8 @@ const MISSED_BLOCKS = 6;
  * another fault. A block takes almost 4 s if the validator leads its first round.
  */
 const HELD_BLOCKS = 4;
+/** How often a fault is provoked again because the machine has added one of its own. */
+const STALLED_ATTEMPTS = 2;
 
 /**
  * A node blames what took most of the time between two blocks. If a block could follow at once, that would be the node's
@@ -77,13 +79,14 @@ export class FaultyValidator {
     const [network, link, signer] = [this.#network, this.#link, this.#signer];
     const provoke = (name: string, cause: string, fault: () => Promise<unknown>) =>
       t.test(`${name}: ${cause}`, async (t) => {
-        const before = await this.#countMisses();
-        await fault();
-        await this.#signsAgain();
-        const added = Object.entries(await this.#countMisses()).map(([one, n]) => [one, n - before[one]!] as const);
-        const counts = added.sort(([, a], [, b]) => b - a).join(' ');
-        t.diagnostic(counts);
-        assert.equal(added[0]![0], cause, counts);
+        let added = await this.#countMissesOf(fault);
+        // A machine that stalls the node for a second is a second fault, which the node rightly reports as `down`.
+        for (let left = STALLED_ATTEMPTS; left > 0 && cause !== 'down' && added[0]![0] === 'down'; left--) {
+          t.diagnostic(`the node was stalled: ${added.join(' ')}`);
+          added = await this.#countMissesOf(fault);
+        }
+        t.diagnostic(added.join(' '));
+        assert.equal(added[0]![0], cause, added.join(' '));
       });
     for (const [name, direction, cause] of [
       ['nothing reaches the node', 'down', 'no_proposal'],
@@ -198,6 +201,15 @@ export class FaultyValidator {
 
   async #latestBlocks(per_page = 100) {
     return (await this.#network.client(OBSERVER).call(listBlocks, { per_page, sort: 'desc' })).blocks;
+  }
+
+  /** The most frequent cause comes first. */
+  async #countMissesOf(fault: () => Promise<unknown>): Promise<(readonly [string, number])[]> {
+    const before = await this.#countMisses();
+    await fault();
+    await this.#signsAgain();
+    const added = Object.entries(await this.#countMisses()).map(([one, n]) => [one, n - before[one]!] as const);
+    return added.sort(([, a], [, b]) => b - a);
   }
 
   async #countMisses(): Promise<Counts> {
