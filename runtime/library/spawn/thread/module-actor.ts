@@ -102,7 +102,11 @@ export class ModuleActor {
   #createObjects(type: Constructor, { idleMs, store }: NonNullable<ModuleSetup['keyed']>): KeyedObjects {
     const { context, endpoint, setup } = this.#parts;
     const { clock, name } = context;
-    const args = this.#restore(setup.args);
+    // Objects that shared an argument could change each other's fields, unseen by their commits.
+    const copyArgs = (): unknown[] =>
+      setup.args.values.length === 0 ? [] : this.#restore(structuredClone(setup.args));
+    // The first call needs its context before its object has got the handles.
+    if (setup.args.places.length > 0) this.#forwarder = new Forwarder(endpoint, this.#parts.pool);
     const saved = store && new SavedClass(type);
     const parts = { clock, mailbox: endpoint.host.mailbox, note: this.#note };
     this.#commits =
@@ -112,8 +116,7 @@ export class ModuleActor {
       clock,
       idleMs,
       store: saved && { type: saved, commits: this.#commits! },
-      // Objects that shared an argument could change each other's fields, unseen by their commits.
-      create: (key) => new type(key, ...(args.length === 0 ? args : this.#restore(structuredClone(setup.args)))),
+      create: (key) => new type(key, ...copyArgs()),
       dispose: (object) => this.#dispose(object),
     });
   }

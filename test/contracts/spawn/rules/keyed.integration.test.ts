@@ -178,6 +178,18 @@ test('two objects that wait for each other do not hang, and the refused one is r
   assert.deepEqual([await accounts.for('a').deposit(0), await accounts.for('b').deposit(0)].sort(), [-1, 1]);
 });
 
+test('each keyed object gets its own copy of `args`, and the handles among them', async (t) => {
+  await using accounts = await spawnAccounts();
+  const source = `export default class {
+    static transient = ['accounts'];
+    constructor(key, accounts, list) { Object.assign(this, { accounts, list }); }
+    async run() { return [this.list.push(1), await this.accounts.for('ada').deposit(1)]; }
+  }`;
+  await using objects = await spawnKeyed(inline(source), { ...PATIENT, file: newFile(t), args: [accounts, []] });
+  assert.deepEqual(await objects.for('a').run!(), [1, 1]);
+  assert.deepEqual(await objects.for('b').run!(), [1, 2]);
+});
+
 test('a file is private, and has one owner under any of its names', async (t) => {
   const file = newFile(t);
   const first = await spawnAccounts({ file });
