@@ -12,6 +12,7 @@ import { interrupted, stoppedCode } from './failures.ts';
 import { Outbox } from './outbox.ts';
 import { ReplyOrder } from './reply-order.ts';
 import { LinkRoute, type Route } from './route.ts';
+import { Watchers } from './watchers.ts';
 
 /** What the supervisor tells a thread about its peers. A `cause` is a wrapped error. */
 export type News =
@@ -44,7 +45,7 @@ export class Endpoint implements Layer {
   /** Undefined for a pool's router, whose instances time the same calls. */
   readonly timer: HandlerTimer | undefined;
   /** Called when a peer has come or gone, or has more room. */
-  readonly watchers = new Set<() => void>();
+  readonly watchers: Watchers;
   /** Undefined on any other thread than the supervisor's. */
   readonly localPools: LocalPools | undefined;
   listener: PeerListener | undefined;
@@ -65,6 +66,7 @@ export class Endpoint implements Layer {
 
   constructor(host: LayerHost, registry: Registry, localPools?: LocalPools) {
     this.host = host;
+    this.watchers = new Watchers(host.clock);
     this.registry = registry;
     this.own = findMember(registry, host.name)!;
     this.timer = this.own.isPool ? undefined : new TimingRecorder(this.own.timings, host.clock);
@@ -132,24 +134,7 @@ export class Endpoint implements Layer {
   }
 
   changed(): void {
-    for (const watcher of this.watchers) watcher();
-  }
-
-  /** Waits until the condition holds. Resolves with false if it did not in time. */
-  until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-    if (condition() || timeoutMs <= 0) return Promise.resolve(condition());
-    return new Promise((resolve) => {
-      const end = (): void => {
-        this.watchers.delete(check);
-        cancel();
-        resolve(condition());
-      };
-      const check = (): void => {
-        if (condition()) end();
-      };
-      const cancel = this.host.clock.after(timeoutMs, end);
-      this.watchers.add(check);
-    });
+    this.watchers.notify();
   }
 
   #createOutbox(to: Member): Outbox {

@@ -225,7 +225,7 @@ export class Sender {
       const cancel = clock.after(limitMs, settle);
       const takeTurn = async (): Promise<void> => {
         if (clock.monotonicMs() >= this.#yieldMs) await this.#yield();
-        while (!isDecided() && (await this.#endpoint.until(isDecided, endMs - clock.monotonicMs())));
+        while (!isDecided() && (await this.#endpoint.watchers.until(isDecided, endMs - clock.monotonicMs())));
         settle();
       };
       this.#lastWaiter.set(queue, previous.then(takeTurn));

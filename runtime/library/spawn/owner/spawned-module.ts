@@ -7,6 +7,7 @@ import { SerialQueue } from '../../../util/serial-queue.ts';
 import type { Endpoint } from '../../calls/endpoint.ts';
 import { interrupted } from '../../calls/failures.ts';
 import type { Outbox } from '../../calls/outbox.ts';
+import { Watchers } from '../../calls/watchers.ts';
 import { UNTIMED } from '../../monitoring/timings.ts';
 import type { PoolOwner } from '../../pool/router.ts';
 import { packBody, unpackValue } from '../../values/values.ts';
@@ -51,7 +52,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   readonly #streams: Streams;
   readonly #forwarded = new ForwardedCalls(this);
   readonly #commands = new SerialQueue();
-  readonly #watchers = new Set<() => void>();
+  readonly #watchers = new Watchers(clock);
   #size: number;
   #pool!: SupervisedPool;
   #calls: Calls | undefined;
@@ -63,7 +64,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
     this.#parts = parts;
     this.#size = parts.size;
     const send = (request: CallRequest, isContinuation: boolean) => this.send(request, isContinuation);
-    this.#streams = new Streams({ name, clock, send, changed: this.#changed });
+    this.#streams = new Streams({ name, clock, send, changed: () => this.#watchers.notify() });
   }
 
   get pending(): number {
@@ -78,7 +79,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
       types: new Map(requests.map((name, type) => [name, type])),
       hasFile: this.#parts.file !== undefined,
       describeEnd: () => this.#describeEnd(),
-      changed: this.#changed,
+      changed: () => this.#watchers.notify(),
     });
   }
 
@@ -150,7 +151,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   stop(): Promise<void> {
     this.#stopping ??= this.#command(async () => {
       await this.#endStreams(() => true, ABANDONED_MS);
-      await this.#until(() => this.#calls!.pending === 0);
+      await this.#watchers.until(() => this.#calls!.pending === 0);
       await this.#pool.remove();
     }).finally(() => this.close());
     return this.#stopping;
@@ -194,7 +195,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
         return () => this.#describeUnknown(cause);
       }
     });
-    this.#changed();
+    this.#watchers.notify();
   }
 
   #accept(request: CallRequest, settler: Settler, isContinuation: boolean): void {
@@ -215,7 +216,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   /** Keys move only while no thread has an object, or a change that is not saved. */
   async #releaseKeys(): Promise<void> {
     this.#calls!.defer();
-    await this.#until(() => this.#calls!.hasSettledKeys);
+    await this.#watchers.until(() => this.#calls!.hasSettledKeys);
     const evict = (at: number) =>
       this.send(
         { method: REQUEST.evict, args: describeArguments([]), thread: `${this.name}#${at + 1}`, sentUs: UNTIMED },
@@ -238,7 +239,7 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   async #endStreams(isAffected: (stream: OpenStream) => boolean, patienceMs: number): Promise<void> {
     const endMs = clock.monotonicMs() + this.#parts.timeoutMs;
     const isDone = (): boolean => !this.#streams.open.values().some(isAffected);
-    while (!(await this.#until(isDone, Math.min(patienceMs / 4, endMs - clock.monotonicMs())))) {
+    while (!(await this.#watchers.until(isDone, Math.min(patienceMs / 4, endMs - clock.monotonicMs())))) {
       const nowMs = clock.monotonicMs();
       this.#streams.interrupt(
         (stream) => isAffected(stream) && (nowMs >= endMs || nowMs - stream.reader.readMs >= patienceMs),
@@ -250,32 +251,14 @@ export class SpawnedModule implements PoolOwner, Target, Callee {
   /** For a pool that stops after too many crashes. Its other threads may still be committing. */
   async #awaitCommits(): Promise<void> {
     const gate = this.#calls?.gate;
-    if (gate === undefined || (await this.#until(() => gate.threads.length === 0, this.#parts.timeoutMs))) return;
+    if (gate === undefined || (await this.#watchers.until(() => gate.threads.length === 0, this.#parts.timeoutMs)))
+      return;
     for (const thread of gate.threads) gate.settle(thread, () => () => this.#describeUnknown(undefined));
   }
 
   #command(work: () => Promise<void>): Promise<void> {
     return keepingAlive(this.#commands.run(work));
   }
-
-  /** Resolves with false if the condition did not hold in time. */
-  #until(condition: () => boolean, timeoutMs = Infinity): Promise<boolean> {
-    return new Promise((resolve) => {
-      const end = (hasHeld: boolean): void => {
-        this.#watchers.delete(check);
-        cancel?.();
-        resolve(hasHeld);
-      };
-      const check = (): void => void (condition() && end(true));
-      const cancel = timeoutMs === Infinity ? undefined : clock.after(Math.max(0, timeoutMs), () => end(false));
-      this.#watchers.add(check);
-      check();
-    });
-  }
-
-  readonly #changed = (): void => {
-    if (this.#watchers.size > 0) for (const watcher of this.#watchers) watcher();
-  };
 
   #describeEnd(): CodedError {
     const { cause } = this.#pool.outbox;
