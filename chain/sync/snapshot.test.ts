@@ -5,8 +5,10 @@ import { sha256 } from '#wasm/hash/hash.ts';
 import { blockHash, encodeHeader } from '../blocks/block.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
 import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '../consensus/validators.ts';
+import { encodeCanonical } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { SnapshotChunkSchema } from '../gen/snapshot_pb.ts';
 import { testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import {
   decodeSnapshotChunk,
@@ -78,6 +80,12 @@ describe('a snapshot', () => {
       }),
       { numRuns: 500 },
     );
+  });
+
+  it('frames values of every length as protobuf does', () => {
+    const values = [1, 127, 128, 16_383, 16_384, MAX_VALUE_BYTES].map((length) => new Uint8Array(length).fill(7));
+    const expected = encodeCanonical(SnapshotChunkSchema, { version: 1, tree: 'account', values });
+    assert.equal(toHex(encodeSnapshotChunk({ tree: 'account', values })), toHex(expected));
   });
 
   it('refuses parts that do not belong together', () => {

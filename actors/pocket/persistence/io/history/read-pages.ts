@@ -75,7 +75,12 @@ export async function* readBalanceCheckpoint(run: Runner, height: bigint): Async
 /** The balances at a height: an earlier checkpoint, then the changes above it. An address's last row counts. */
 export async function* readBalances(run: Runner, checkpoint: bigint, height: bigint): AsyncGenerator<DatedBalances> {
   yield* readBalanceCheckpoint(run, checkpoint);
-  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
+  yield* readChangedBalances(run, checkpoint + 1n, height);
+}
+
+/** The balances that the blocks in a range changed, in order of height. */
+export async function* readChangedBalances(run: Runner, from: bigint, to: bigint): AsyncGenerator<DatedBalances> {
+  for await (const pages of readPages(run, BALANCE_PAGE, from, to)) {
     for (const page of pages) yield withHeight(decodeBalancePages([page]), page.height);
   }
 }

@@ -20,6 +20,7 @@ import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../lo
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
 import { encodedAccountsAt } from './snapshot-accounts.ts';
+import { encodedDelegatorsAt } from './snapshot-delegators.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
@@ -89,6 +90,8 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
   const { height } = request;
   if (tree === 'account') {
     yield* encodedAccountsAt(sql, height, request.pause);
+  } else if (tree === 'delegator') {
+    yield* encodedDelegatorsAt(sql, height);
   } else if (tree === 'pool') {
     for await (const rows of balancesAt(sql, tree, height)) yield rows.map(encodeAccount);
   } else if (tree === 'params') {
