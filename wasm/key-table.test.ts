@@ -57,6 +57,31 @@ test('without deletions entries count up from 0, also after `clear`', () => {
   }
 });
 
+test('rows are found and deleted as if one by one, also if they repeat', async () => {
+  const ROW_BYTES = 35;
+  const rowsOf = (numbers: number[]): Uint8Array => {
+    const rows = new Uint8Array(numbers.length * ROW_BYTES);
+    for (const [row, number] of numbers.entries()) rows.set(keyOf(number).subarray(OFFSET), row * ROW_BYTES);
+    return rows;
+  };
+  const list = fc.array(fc.nat(200), { maxLength: 200, size: 'max' });
+  const property = fc.property(fc.boolean(), list, list, (hasDigests, added, wanted) => {
+    const create = (): KeyTable => (hasDigests ? KeyTable.ofDigests() : new KeyTable(KEY_BYTES));
+    const [table, model, rows] = [create(), create(), rowsOf(wanted)];
+    for (const one of [table, model]) one.addRows(rowsOf(added), ROW_BYTES);
+    assert.deepEqual(
+      [...table.findRows(rows, ROW_BYTES)],
+      wanted.map((_, row) => model.find(rows, row * ROW_BYTES)),
+    );
+    assert.deepEqual(
+      [...table.deleteRows(rows, ROW_BYTES)],
+      wanted.map((_, row) => model.delete(rows, row * ROW_BYTES)),
+    );
+    assert.equal(table.size, model.size);
+  });
+  await fc.assert(property, { numRuns: 50 });
+});
+
 test('a key is the same alone and in a buffer that changes, and a short one is padded with zeros', () => {
   const table = new KeyTable(KEY_BYTES);
   const buffer = keyOf(1);
