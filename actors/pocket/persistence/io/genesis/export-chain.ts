@@ -13,11 +13,12 @@ import { hasRule } from '#chain/governance/versions.ts';
 import { IBC_TREES } from '#chain/ibc/entries.ts';
 import { CHECKPOINTS_PREFIX } from '#chain/ibc/paths.ts';
 import { type Account, sumAmounts } from '#chain/state/account.ts';
+import { type BalanceList, unpackBalances } from '#chain/state/balance-list.ts';
 import { withInitialLimit } from '#chain/state/state-size.ts';
 import { sizeOfActors, sizeOfLists } from '../../core/state-size.ts';
 import type { Transaction } from '../database.ts';
 import { readIbcEntriesAt } from '../ibc/ibc-rows.ts';
-import { balancesAt } from '../snapshots/snapshot-write.ts';
+import { balancesAt } from '../snapshots/snapshot-accounts.ts';
 import { beginExport, findLaterIbcChange, readBoundedState, recordsAt } from './export-state.ts';
 
 /** About 200,000 accounts. Light clients download the genesis file, and accept 64 MiB. */
@@ -116,7 +117,7 @@ async function* listsAt(
   delegations: ExportedDelegations,
   losses: ExportLosses,
 ): AsyncGenerator<Partial<GenesisLists>> {
-  for await (const accounts of withPayouts(balancesAt(tx(), 'account', height), delegations.payouts)) {
+  for await (const accounts of withPayouts(balancesAt(tx(), height), delegations.payouts)) {
     losses.addAccounts(accounts);
     yield { accounts: accounts.filter(({ amount }) => amount > 0n) };
   }
@@ -143,12 +144,12 @@ async function* listsAt(
 }
 
 async function* withPayouts(
-  slices: AsyncIterable<Account[]>,
+  slices: AsyncIterable<BalanceList>,
   payouts: ReadonlyMap<string, bigint>,
 ): AsyncGenerator<Account[]> {
   const unpaid = new Map(payouts);
-  for await (const accounts of slices) {
-    yield accounts.map(({ address, amount }) => {
+  for await (const balances of slices) {
+    yield unpackBalances(balances).map(({ address, amount }) => {
       const payout = unpaid.get(toHex(address));
       if (payout !== undefined) unpaid.delete(toHex(address));
       return { address, amount: amount + (payout ?? 0n) };

@@ -6,13 +6,11 @@ import { RECORD_KINDS, type RecordTree, type RecordTypes } from '#chain/state/re
 import { completeCards } from '#chain/state/relays/report-cards.ts';
 import { CodedError } from '#runtime/errors.ts';
 import type { Transaction } from '../database.ts';
-import { decodeActorRow, readActorRowsAt, readValuesAt } from '../load-state.ts';
+import { decodeActorRow, readActorRowsAt } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent, requireUnpruned } from '../read-chain.ts';
-import { balancesAt, paramsAt } from '../snapshots/snapshot-write.ts';
-
-/** A service or a group has a few kilobytes at most. */
-const SLICE_ROWS = 2_000;
+import { encodedRecordsAt } from '../snapshots/snapshot-records.ts';
+import { paramsAt, poolsAt } from '../snapshots/snapshot-write.ts';
 
 /**
  * Begins to read the state at a height. Rows are versioned by height, so the node may keep running.
@@ -55,7 +53,7 @@ export async function readBoundedState(
     params,
     accounts: [],
     services: [],
-    pools: await collect(balancesAt(tx(), 'pool', height)),
+    pools: await poolsAt(tx(), height),
     actors: (await readActorRowsAt(tx(), height, null)).map(decodeActorRow),
     claims: await collect(recordsAt(tx(), 'claim', height)),
     reportCards: completeCards(await collect(recordsAt(tx(), 'card', height))),
@@ -76,9 +74,7 @@ export async function* recordsAt<T extends RecordTree>(
   height: bigint,
 ): AsyncGenerator<RecordTypes[T][]> {
   const { decode } = RECORD_KINDS[tree];
-  for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) {
-    yield rows.map(({ value }) => decode(value));
-  }
+  for await (const values of encodedRecordsAt(sql, tree, height)) yield values.map((value) => decode(value));
 }
 
 /** The last height above this one at which a packet or a channel changed; null if there is none. */

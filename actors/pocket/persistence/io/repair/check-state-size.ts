@@ -1,11 +1,12 @@
 import { RECORD_KINDS, RECORD_TREES } from '#chain/state/records.ts';
-import { ENTRY_BYTES, recordBytes } from '#chain/state/state-size.ts';
+import { ENTRY_BYTES, encodedDelegatorBytes, recordBytes } from '#chain/state/state-size.ts';
 import { groupOfRow } from '../../core/replay-changes.ts';
 import { sizeOfActors, sizeOfIbc, sizeOfReplayKeys } from '../../core/state-size.ts';
 import { readLatestIbcEntries } from '../ibc/ibc-rows.ts';
-import { decodeActorRow, readActorRowsAt, readValuesAt } from '../load-state.ts';
+import { decodeActorRow, readActorRowsAt } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { readReplayGroups } from '../replay-rows.ts';
+import { encodedRecordsAt } from '../snapshots/snapshot-records.ts';
 
 const SLICE_ROWS = 1_000;
 
@@ -20,9 +21,9 @@ export async function findStateSizeFault(sql: Sql, tip: bigint, fixedEntries: nu
   for await (const rows of readActorRowsAt(sql, tip, null).cursor(SLICE_ROWS))
     bytes += sizeOfActors(rows.map(decodeActorRow));
   for (const tree of RECORD_TREES) {
-    for await (const rows of readValuesAt(sql, tree, tip).cursor(SLICE_ROWS)) {
-      for (const { value } of rows) bytes += recordBytes(tree, RECORD_KINDS[tree].decode(value));
-    }
+    const sizeOf = (value: Uint8Array): number =>
+      tree === 'delegator' ? encodedDelegatorBytes(value) : recordBytes(tree, RECORD_KINDS[tree].decode(value));
+    for await (const values of encodedRecordsAt(sql, tree, tip)) for (const value of values) bytes += sizeOf(value);
   }
   for await (const entries of readLatestIbcEntries(sql)) bytes += sizeOfIbc(entries);
   for await (const rows of readReplayGroups(sql, tip)) bytes += sizeOfReplayKeys(rows.map(groupOfRow));

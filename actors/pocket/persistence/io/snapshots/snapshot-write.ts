@@ -16,11 +16,11 @@ import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import { committedInWindow } from '../history/read-pages.ts';
 import { readIbcEntriesAt } from '../ibc/ibc-rows.ts';
-import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
+import { decodeActorRow, readActorRowsAt, readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
-import { encodedAccountsAt } from './snapshot-accounts.ts';
-import { encodedDelegatorsAt } from './snapshot-delegators.ts';
+import { balancesAt, encodeBalances } from './snapshot-accounts.ts';
+import { encodedRecordsAt } from './snapshot-records.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
@@ -89,15 +89,13 @@ async function writeChunks(tx: Transaction, snapshot: UnfinishedSnapshot, reques
 async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
   const { height } = request;
   if (tree === 'account') {
-    yield* encodedAccountsAt(sql, height, request.pause);
-  } else if (tree === 'delegator') {
-    yield* encodedDelegatorsAt(sql, height);
+    for await (const balances of balancesAt(sql, height, request.pause)) yield encodeBalances(balances);
   } else if (tree === 'pool') {
-    for await (const rows of balancesAt(sql, tree, height)) yield rows.map(encodeAccount);
+    yield (await poolsAt(sql, height)).map(encodeAccount);
   } else if (tree === 'params') {
     yield (await paramsAt(sql, height)).map(encodeParam);
   } else if (tree === 'session' || isRecordTree(tree)) {
-    for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
+    yield* encodedRecordsAt(sql, tree, height);
   } else if (isIbcTree(tree)) {
     for await (const entries of readIbcEntriesAt(sql, tree, height)) yield entries.map(encodeSnapshotEntry);
   } else if (tree === 'replay') {
@@ -111,11 +109,8 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
   }
 }
 
-export function balancesAt(sql: Sql, table: 'account' | 'pool', height: bigint): AsyncIterable<AccountRow[]> {
-  return sql<AccountRow[]>`
-    select decode(address, 'hex') as address, amount from ${sql(`${table}s_at`)}(${height}) order by 1`.cursor(
-    SLICE_ROWS,
-  );
+export function poolsAt(sql: Sql, height: bigint): Promise<AccountRow[]> {
+  return sql<AccountRow[]>`select decode(address, 'hex') as address, amount from pools_at(${height}) order by 1`;
 }
 
 export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
