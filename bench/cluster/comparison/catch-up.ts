@@ -1,16 +1,22 @@
-/** The workload of a wiped validator that fetches and executes a chain. */
+/** The workload of a wiped validator that fetches and executes a chain: first small blocks, and then full ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MAX_BATCH } from '#load/generator/submitter.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import { withClient } from '#sdk/node/node-client.ts';
+import { until } from '#test/support/command.ts';
+import { Driver } from '../driver.ts';
 import { type Network, reachHeight } from '../network.ts';
 import { stopTethered } from '../process.ts';
 import { submit } from '../submit.ts';
+import { waitForEdge } from '../under-load.ts';
 import { measureDuring } from '../window.ts';
 import type { Workload } from '../workload.ts';
+import { AMPLE_PENDING } from './limit.ts';
 import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
 
-/** For each second of `--warm-up`. */
-const BLOCKS = 50;
+/** The small blocks, and the transfers in full blocks, for each second of `--warm-up`. */
+const SMALL_BLOCKS = 50;
+const BULK_TRANSFERS = 4_000;
 /** As in a chain with the default block interval at 50 transfers per second. */
 const TRANSFERS_PER_BLOCK = 25;
 /** Two of four validators are no quorum, so they build no blocks that would take CPU time from the sync. */
@@ -19,6 +25,8 @@ const ROUNDS = 3;
 const FEED_MS = 10;
 const LIMIT_MS = 600_000;
 
+type Supply = ReturnType<Workload['supply']>;
+
 /** Blocks come as fast as consensus allows, and there is no snapshot that would spare the validator its work. */
 export const CATCH_UP_CHAIN = {
   entries: { block_interval_ms: 20, empty_block_interval_ms: 20 },
@@ -26,19 +34,33 @@ export const CATCH_UP_CHAIN = {
   tuning: 'hurry',
 } as const;
 
+/** The two parts of a chain. Each system fills its full blocks as it does when it is saturated. */
+export interface BuiltChain {
+  readonly lastSmallHeight: number;
+  readonly lastFullHeight: number;
+  /** In the full blocks. */
+  readonly transfers: number;
+}
+
 export async function measureCatchUp(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  const blocks = Math.ceil(BLOCKS * settings.warmUp);
-  await runRound(contenders, async ({ network }) => {
-    await buildChain(network, settings.workload, blocks);
-    await restartPeers(network, blocks);
-  });
+  const chains = await runRound(contenders, ({ network }) => buildChain(network, settings));
   const turns: Turn[] = [];
-  for (let round = 0; round < ROUNDS; round++) turns.push(...(await runRound(contenders, (one) => sync(one, blocks))));
+  for (let round = 0; round < ROUNDS; round++) {
+    turns.push(...(await runRound(contenders, (one, at) => sync(one, chains[at]!))).flat());
+  }
   return turns;
 }
 
-function buildChain({ validators }: Network, workload: Workload, blocks: number): Promise<void> {
-  const [supply, endMs] = [workload.supply(), performance.now() + LIMIT_MS];
+export async function buildChain(network: Network, { workload, warmUp }: Settings): Promise<BuiltChain> {
+  const [supply, lastSmallHeight] = [workload.supply(), Math.ceil(SMALL_BLOCKS * warmUp)];
+  await addSmallBlocks(network, supply, lastSmallHeight);
+  const full = await addFullBlocks(network, supply, BULK_TRANSFERS * warmUp);
+  await restartPeers(network, full.lastFullHeight);
+  return { lastSmallHeight, ...full };
+}
+
+function addSmallBlocks({ validators }: Network, supply: Supply, blocks: number): Promise<void> {
+  const endMs = performance.now() + LIMIT_MS;
   return withClient(validators[0]!.url, async (client) => {
     for (let height = 0, sent = 0; height < blocks; height = await latestHeight(client)) {
       if (performance.now() > endMs) throw new Error(`only ${height} of ${blocks} blocks within ${LIMIT_MS} ms`);
@@ -47,6 +69,19 @@ function buildChain({ validators }: Network, workload: Workload, blocks: number)
       await Promise.all([submit(client, transfers), sleep(FEED_MS)]);
     }
   });
+}
+
+async function addFullBlocks(
+  network: Network,
+  supply: Supply,
+  least: number,
+): Promise<Omit<BuiltChain, 'lastSmallHeight'>> {
+  using driver = new Driver(network, supply, { connections: Math.ceil(AMPLE_PENDING / MAX_BATCH) });
+  await driver.start('max', AMPLE_PENDING);
+  await until('the full blocks', () => driver.included + driver.uncommitted >= least, LIMIT_MS);
+  driver.pause();
+  await waitForEdge('the last full block', () => driver.uncommitted === 0);
+  return { lastFullHeight: driver.height, transfers: driver.included };
 }
 
 /** Stops all validators, and starts the peers again with their normal settings. */
@@ -60,13 +95,20 @@ async function restartPeers({ validators, processes }: Network, height: number):
 }
 
 /** Measures only the last validator, from its first block until it has them all. */
-async function sync({ system, network }: Contender, height: number): Promise<Turn> {
+export async function sync({ system, network }: Contender, chain: BuiltChain): Promise<Turn[]> {
   const late = network.validators.at(-1)!;
   late.wipe();
   network.processes.push(late.start());
   const alone = { ...network, validators: [late], processes: network.processes.slice(-1) };
-  await reachHeight(late.url, 1, alone.processes, LIMIT_MS);
-  const [metrics] = await measureDuring(alone, null, () => reachHeight(late.url, height, alone.processes, LIMIT_MS));
+  const reach = (height: number): Promise<number> => reachHeight(late.url, height, alone.processes, LIMIT_MS);
+  await reach(1);
+  const [small] = await measureDuring(alone, null, () => reach(chain.lastSmallHeight));
+  const [full] = await measureDuring(alone, null, () => reach(chain.lastFullHeight));
   await stopTethered(network.processes.pop()!);
-  return { measurement: 'catch-up', system, ...metrics };
+  const payments_per_s = chain.transfers / full.seconds;
+  const cpu_us_per_payment = (1e6 * full.cores) / payments_per_s;
+  return [
+    { measurement: 'catch-up', system, ...small },
+    { measurement: 'catch-up on full blocks', system, ...full, payments_per_s, cpu_us_per_payment },
+  ];
 }
