@@ -11,7 +11,9 @@ export interface WireField {
   readonly kind: WireKind;
   /** A list has its tag before each entry. */
   readonly isList: boolean;
-  /** The layout of a nested message. */
+  /** The property of the `oneof` that it is a case of. */
+  readonly oneof: string | null;
+  /** The layout of a nested message. Null for a case of a `oneof` that only the general codec supports. */
   readonly layout: WireLayout | null;
   /** The last string read from this field. Type names and network IDs repeat, so the string is reused. */
   lastText: string;
@@ -60,32 +62,25 @@ function layoutOf(schema: DescMessage): WireLayout | null {
     fields.push(known);
   }
   const byTag: (WireField | undefined)[] = new Array(128).fill(undefined);
-  for (const field of fields) byTag[field.tag] = field;
+  for (const field of fields) if (field.kind !== 'message' || field.layout !== null) byTag[field.tag] = field;
   const lists = fields.filter(({ isList }) => isList).map(({ name }) => name);
-  const absent = Object.fromEntries(fields.map(({ name }) => [name, undefined]));
+  const absent = Object.fromEntries(fields.map(({ name, oneof }) => [oneof ?? name, undefined]));
   return { fields, byTag, zero: { ...absent, ...create(schema) }, lists };
 }
 
 function fieldOf(field: DescField): WireField | null {
-  if (field.number > MAX_FIELD_NUMBER || field.oneof) return null;
-  const isList = field.fieldKind === 'list';
+  if (field.number > MAX_FIELD_NUMBER) return null;
+  const [name, isList, oneof] = [field.localName, field.fieldKind === 'list', field.oneof?.localName ?? null];
   if (field.message) {
     const layout = field.fieldKind === 'map' ? null : wireLayout(field.message);
-    return (
-      layout && { tag: (field.number << 3) | 2, name: field.localName, kind: 'message', isList, layout, lastText: '' }
-    );
+    if (layout === null && oneof === null) return null;
+    return { tag: (field.number << 3) | 2, name, kind: 'message', isList, oneof, layout, lastText: '' };
   }
   const kind = (field.fieldKind === 'scalar' || isList) && field.scalar && KINDS[field.scalar];
-  if (!kind) return null;
+  // A scalar of a `oneof` is written even if it has its default value.
+  if (!kind || oneof !== null) return null;
   const isDelimited = kind === 'string' || kind === 'bytes';
   // Numbers of a list are packed.
   if (isList && !isDelimited) return null;
-  return {
-    tag: (field.number << 3) | (isDelimited ? 2 : 0),
-    name: field.localName,
-    kind,
-    isList,
-    layout: null,
-    lastText: '',
-  };
+  return { tag: (field.number << 3) | (isDelimited ? 2 : 0), name, kind, isList, oneof, layout: null, lastText: '' };
 }

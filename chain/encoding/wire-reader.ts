@@ -67,7 +67,9 @@ class Reader {
       if (field === undefined || tag < last || (tag === last && !field.isList)) throw GIVE_UP;
       last = tag;
       if (field.isList) (message[field.name] as unknown[]).push(this.#delimited(field, end));
-      else message[field.name] = this.#single(field, end);
+      else if (field.oneof === null) message[field.name] = this.#single(field, end);
+      else if (message[field.oneof] !== layout.zero[field.oneof]) throw GIVE_UP;
+      else message[field.oneof] = { case: field.name, value: this.#delimited(field, end) };
     }
     if (this.#at !== end) throw GIVE_UP;
     return message;

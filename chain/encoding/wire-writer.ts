@@ -44,7 +44,7 @@ function writeMessage(layout: WireLayout, message: Readonly<Record<string, unkno
   let at = end;
   for (let i = layout.fields.length - 1; i >= 0; i--) {
     const field = layout.fields[i]!;
-    const value = message[field.name];
+    const value = field.oneof === null ? message[field.name] : caseOf(message[field.oneof], field.name);
     if (value === undefined || value === null) continue;
     if (!field.isList) {
       if (!isDefault(value)) at = writeField(field, value, at);
@@ -55,6 +55,12 @@ function writeMessage(layout: WireLayout, message: Readonly<Record<string, unkno
     }
   }
   return at;
+}
+
+/** The value of a `oneof` if it has this case. */
+function caseOf(oneof: unknown, name: string): unknown {
+  const chosen = oneof as { readonly case?: string; readonly value?: unknown } | undefined;
+  return chosen?.case === name ? chosen.value : undefined;
 }
 
 function isDefault(value: unknown): boolean {
@@ -84,8 +90,8 @@ function writeValue({ kind, layout }: WireField, value: unknown, end: number): n
       if (typeof value !== 'bigint' || value > MAX_EXACT) throw GIVE_UP;
       return writeNumber(Number(value), Number.MAX_SAFE_INTEGER, end);
     case 'message':
-      if (typeof value !== 'object') throw GIVE_UP;
-      return writeLength(writeMessage(layout!, value as Readonly<Record<string, unknown>>, end), end);
+      if (typeof value !== 'object' || layout === null) throw GIVE_UP;
+      return writeLength(writeMessage(layout, value as Readonly<Record<string, unknown>>, end), end);
     case 'string':
       if (typeof value !== 'string') throw GIVE_UP;
       return writeLength(writeText(value, end), end);

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { create, type DescField, type DescMessage, fromBinary, ScalarType, toBinary } from '@bufbuild/protobuf';
+import {
+  create,
+  type DescField,
+  type DescMessage,
+  type DescOneof,
+  fromBinary,
+  ScalarType,
+  toBinary,
+} from '@bufbuild/protobuf';
 import * as fc from '#runtime/testing/fast-check.ts';
 import { BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
 import {
@@ -8,6 +16,7 @@ import {
   HotstuffMessageSchema,
   QuorumCertificateSchema,
   SyncRequestSchema,
+  SyncResponseSchema,
   TimeoutCertificateSchema,
 } from '../gen/consensus_pb.ts';
 import { MessageDoubleSignSchema, MessageSendSchema, MessageStakeSchema } from '../gen/message_pb.ts';
@@ -33,6 +42,8 @@ const SCHEMAS: readonly DescMessage[] = [
   ActorSchema,
   ValidatorSetSchema,
   ClaimSchema,
+  SyncRequestSchema,
+  SyncResponseSchema,
 ];
 
 const ascii = fc.string({ maxLength: 70 });
@@ -51,8 +62,15 @@ const SCALARS: { readonly [type in ScalarType]?: fc.Arbitrary<unknown> } = {
 
 /** Any message of a schema. */
 function messages(schema: DescMessage): fc.Arbitrary<Record<string, unknown>> {
-  const fields = schema.fields.map((field): [string, fc.Arbitrary<unknown>] => [field.localName, values(field)]);
+  const fields = schema.members.map((member) => [
+    member.localName,
+    member.kind === 'oneof' ? cases(member) : values(member),
+  ]);
   return fc.record(Object.fromEntries(fields), { requiredKeys: [] });
+}
+
+function cases({ fields }: DescOneof) {
+  return fc.oneof(...fields.map((field) => values(field).map((value) => ({ case: field.localName, value }))));
 }
 
 function values(field: DescField): fc.Arbitrary<unknown> {
@@ -102,13 +120,13 @@ for (const schema of SCHEMAS) {
         const written = writeCanonical(schema, init);
         if (written !== null) assert.deepEqual(written, encoded);
         const read = readCanonical(schema, encoded);
-        // Only negative 32-bit numbers, which no format uses, fall back to the generic decoder.
+        // Only negative 32-bit numbers, which no format uses, and the packed list of metadata fall back to the generic decoder.
         if (read === null)
           assert.match(
             JSON.stringify(init, (_, v) => (typeof v === 'bigint' ? '' : v)),
-            /:-/,
+            /:-|"response":{"case":"metadata"/,
           );
-        else assert.deepStrictEqual(present(read), fromBinary(schema, encoded));
+        else assert.deepStrictEqual(present(read), present(fromBinary(schema, encoded)));
       }),
       { numRuns: 200 },
     );
@@ -119,7 +137,7 @@ for (const schema of SCHEMAS) {
       fc.property(messages(schema), damages, (init, damage) => {
         const input = damaged(toBinary(schema, create(schema, init)), damage);
         const read = readCanonical(schema, input);
-        if (read !== null) assert.deepStrictEqual(present(read), referenceDecoding(schema, input));
+        if (read !== null) assert.deepStrictEqual(present(read), present(referenceDecoding(schema, input)));
       }),
       { numRuns: 1_000 },
     );
@@ -134,6 +152,6 @@ test('messages that the generic codec must encode or reject fall back to it', ()
   assert.equal(writeCanonical(HotstuffMessageSchema, { round: 2 ** 32 }), null);
   assert.equal(writeCanonical(HotstuffMessageSchema, { round: 0.5 }), null);
   assert.equal(writeCanonical(HotstuffMessageSchema, { height: -1n }), null);
-  assert.equal(writeCanonical(SyncRequestSchema, { version: 1 }), null, 'it has alternatives');
-  assert.equal(readCanonical(SyncRequestSchema, Uint8Array.of(8, 1)), null);
+  assert.ok(readCanonical(SyncResponseSchema, Uint8Array.of(8, 1, 0x12, 0)));
+  assert.equal(readCanonical(SyncResponseSchema, Uint8Array.of(8, 1, 0x12, 0, 0x1a, 0)), null, 'two cases of a oneof');
 });
