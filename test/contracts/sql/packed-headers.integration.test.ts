@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { HEADER_WORDS, packHeader } from '#actors/pocket/persistence/core/packed-header.ts';
+import { HEADER_WORDS, packHeader, unpackHeader } from '#actors/pocket/persistence/core/packed-header.ts';
 import { connect } from '#actors/pocket/persistence/testing/harness.ts';
 import { startLedgerApi } from '#actors/pocket/rpc/testing/ledger-api.ts';
 import { holderGenesis } from '#actors/pocket/utility/testing/holders.ts';
@@ -23,7 +23,7 @@ test('a header takes little more than half its size, and the view has its canoni
   assert.equal(row!.is_right, true);
 });
 
-test('the database unpacks any bytes that were packed, and does not fail on damaged ones', async () => {
+test('the database and the node unpack any bytes that were packed, and damaged ones alike', async () => {
   const part = fc.oneof(
     fc.uint8Array({ maxLength: 300, size: 'max' }),
     fc.stringMatching(/^[0-9a-f]{62,66}$/).map((hex) => Buffer.from(hex)),
@@ -31,9 +31,11 @@ test('the database unpacks any bytes that were packed, and does not fail on dama
   );
   for (const parts of await fc.sample(fc.array(part), { seed: 1, numRuns: 200 })) {
     const bytes = Buffer.concat(parts);
+    const damaged = Buffer.of(0, ...bytes);
+    assert.deepEqual(unpackHeader(packHeader(bytes)), bytes);
     const [row] = await sql`
       select unpack_header(${packHeader(bytes)}) = ${bytes} as is_same,
-        unpack_header(${Buffer.of(0, ...bytes)}) is not null as is_read`;
+        unpack_header(${damaged}) = ${unpackHeader(damaged)} as is_read`;
     assert.deepEqual({ ...row }, { is_same: true, is_read: true });
   }
 });

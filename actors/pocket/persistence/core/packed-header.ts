@@ -8,6 +8,8 @@
  * - From 128 on: it stands for one of `HEADER_WORDS`.
  */
 
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+
 export const PACKED_MARK = 0;
 export const HEX_TAG = 0;
 export const FIRST_WORD_TAG = 128;
@@ -34,6 +36,23 @@ export function packHeader(header: Uint8Array): Uint8Array {
   const parts = Buffer.from(header).toString('latin1').split(PACKABLE);
   const packed = parts.map((part, index) => (index % 2 === 0 ? packLiteral(part) : packMatch(part)));
   return Buffer.from(byte(PACKED_MARK) + packed.join(''), 'latin1');
+}
+
+/** Reverses `packHeader`, many times as fast as the SQL function. Damaged bytes give a wrong header and no error. */
+export function unpackHeader(stored: Uint8Array): Uint8Array {
+  if (stored[0] !== PACKED_MARK) return stored;
+  const packed = Buffer.from(stored.buffer, stored.byteOffset, stored.length);
+  let text = '';
+  for (let at = 1; at < packed.length;) {
+    const tag = packed[at++]!;
+    if (tag >= FIRST_WORD_TAG) text += HEADER_WORDS[tag - FIRST_WORD_TAG] ?? '';
+    else {
+      const end = at + (tag === HEX_TAG ? HASH_BYTES : tag);
+      text += packed.toString(tag === HEX_TAG ? 'hex' : 'latin1', at, end);
+      at = end;
+    }
+  }
+  return Buffer.from(text, 'latin1');
 }
 
 function packLiteral(text: string): string {

@@ -1,5 +1,6 @@
+import { fieldBytes, writeTransactionHead } from '#chain/blocks/body.ts';
 import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
-import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { HASH_BYTES, MAX_BLOCK_BYTES } from '#chain/encoding/sizes.ts';
 import { FROM_AT, TO_AT } from '#chain/transactions/plain-transfer.ts';
 import {
   HEIGHT_BYTES,
@@ -153,21 +154,63 @@ export function decodeTransactionPage({ items, data }: Page): StoredTransaction[
     const hash = data.subarray(record, record + HASH_BYTES);
     const validUntilHeight = view.getBigUint64(record + VALID_UNTIL_AT);
     const start = view.getUint32(record + START_AT);
-    const field = view.getUint16(record + LENGTH_AT);
-    const length = (field & IS_LONG) === IS_LONG ? view.getUint32(start - LONG_LENGTH_BYTES) : field & IS_LONG;
-    const content = field < IS_DETAILED ? decodePlain(data, start, length) : decodeDetailed(data, start, length);
+    const length = lengthOf(view, record);
+    const content = isPlain(view, record) ? decodePlain(data, start, length) : decodeDetailed(data, start, length);
     transactions.push({ hash, validUntilHeight, ...content });
   }
   return transactions;
+}
+
+/** The transactions of a block's pages in the buffer of its body, without an object for each. @throws RangeError */
+export function decodeBody(pages: readonly Page[]): Slices {
+  let [count, size] = [0, 0];
+  for (const { items, data } of pages) {
+    const view = viewOf(data);
+    for (let record = 0; record < items * RECORD_BYTES; record += RECORD_BYTES) {
+      size += fieldBytes(lengthOf(view, record));
+      count++;
+    }
+  }
+  if (size > MAX_BLOCK_BYTES) throw new RangeError('The pages hold more than a block.');
+  const [bytes, starts, ends] = [new Uint8Array(size), new Uint32Array(count), new Uint32Array(count)];
+  let [index, at] = [0, 0];
+  for (const { items, data } of pages) {
+    const view = viewOf(data);
+    for (let record = 0; record < items * RECORD_BYTES; record += RECORD_BYTES) {
+      const start = view.getUint32(record + START_AT);
+      const length = lengthOf(view, record);
+      at = writeTransactionHead(bytes, at, length);
+      if (isPlain(view, record)) restorePlain(data, start, length, bytes, at);
+      else bytes.set(data.subarray(start, start + length), at);
+      starts[index] = at;
+      at += length;
+      ends[index++] = at;
+    }
+  }
+  return { bytes, starts, ends };
+}
+
+function lengthOf(page: DataView, record: number): number {
+  const length = page.getUint16(record + LENGTH_AT) & IS_LONG;
+  return length === IS_LONG ? page.getUint32(page.getUint32(record + START_AT) - LONG_LENGTH_BYTES) : length;
+}
+
+function isPlain(page: DataView, record: number): boolean {
+  return page.getUint16(record + LENGTH_AT) < IS_DETAILED;
+}
+
+/** Writes the transfer whose plain content is at `start` to `target`. */
+function restorePlain(data: Uint8Array, start: number, length: number, target: Uint8Array, at: number): void {
+  copyBytes(data, start, start + URL_AT, target, at);
+  target.set(TRANSFER_URL, at + URL_AT);
+  target.set(data.subarray(start + URL_AT, start + length - TRANSFER_URL.length), at + URL_AT + TRANSFER_URL.length);
 }
 
 type Content = Omit<StoredTransaction, 'hash' | 'validUntilHeight'>;
 
 function decodePlain(data: Uint8Array, start: number, length: number): Content {
   const bytes = Buffer.allocUnsafe(length);
-  copyBytes(data, start, start + URL_AT, bytes, 0);
-  bytes.set(TRANSFER_URL, URL_AT);
-  bytes.set(data.subarray(start + URL_AT, start + length - TRANSFER_URL.length), URL_AT + TRANSFER_URL.length);
+  restorePlain(data, start, length, bytes, 0);
   const signer = bytes.subarray(FROM_AT, FROM_AT + ADDRESS_BYTES);
   const recipient = bytes.subarray(TO_AT, TO_AT + ADDRESS_BYTES);
   return { bytes, code: 0, error: '', signer, recipient, messageType: TRANSFER };

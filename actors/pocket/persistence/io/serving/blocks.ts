@@ -4,14 +4,21 @@
  * tip's QC are not verified.
  */
 
-import { bodyRoot, decodeHeader } from '#chain/blocks/block.ts';
-import { encodeBody, joinBlock } from '#chain/blocks/body.ts';
+import { bodyRootOf, decodeHeader } from '#chain/blocks/block.ts';
+import { joinBlock } from '#chain/blocks/body.ts';
 import { CHANGES_OFFSET } from '#chain/blocks/validator-changes.ts';
 import { max } from '#chain/encoding/bigint.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
-import { decodeTransactionPage, type Page } from '../../core/history/transaction-pages.ts';
-import { certificateOf, type HeaderRow, hasNextValidators } from '../../core/served-header.ts';
+import { decodeBody, type Page } from '../../core/history/transaction-pages.ts';
+import { unpackHeader } from '../../core/packed-header.ts';
+import {
+  type BlockRow,
+  certificateOf,
+  type HeaderRow,
+  hasNextValidators,
+  unpackRows,
+} from '../../core/served-header.ts';
 import type { StoredBlock, StoredHeader } from '../../protocol.ts';
 import { readTransactionPages } from '../history/read-pages.ts';
 import type { Sql } from '../pool.ts';
@@ -35,9 +42,10 @@ interface BodyRow extends Pick<HeaderRow, 'height' | 'header'> {
 
 /** The canonical bytes of a committed block, or null if it is missing or only its header is stored. */
 export async function readBlock(sql: Sql, hash: Uint8Array, damage: Reporter): Promise<Uint8Array | null> {
-  const [row] = await sql<BodyRow[]>`
-    select height, unpack_header(header) as header, transactions from block where hash = ${hash} and transactions is not null`;
-  if (row === undefined) return null;
+  const [stored] = await sql<BodyRow[]>`
+    select height, header, transactions from block where hash = ${hash} and transactions is not null`;
+  if (stored === undefined) return null;
+  const row = { ...stored, header: unpackHeader(stored.header) };
   const pages = await readTransactionPages(sql, row.height, row.height);
   const block = equalBytes(sha256(row.header), hash) ? assemble(row, pages) : null;
   if (block === null) await reportUnlessPruned(sql, row.height, damage);
@@ -58,14 +66,17 @@ export async function readBlocks(
   const count = Math.min(range.count, MAX_BLOCKS);
   const maxBytes = Math.min(range.maxBytes, MAX_ANSWER_BYTES);
   if (count < 1 || first > MAX_FIRST) return [];
-  const rows = await sql<(BodyRow & HeaderRow)[]>`
-    select height, unpack_header(header) as header, coalesce(commit_qc, '') as "commitQc", transactions,
-      (select h from block n, unpack_header(n.header) h where n.height = b.height + 1 and sha256(h) = n.hash) as child
+  const end = first + BigInt(count);
+  // One row more, for the QC in its header.
+  const stored = await sql<(BodyRow & BlockRow & { fits: boolean })[]>`
+    select height, hash, header, coalesce(commit_qc, '') as "commitQc", transactions,
+      (total <= ${maxBytes} or height = ${first}) and height < ${end} as fits
     from (
-      select height, header, commit_qc, transactions, sum(size_bytes) over (order by height) as total
-      from block where height >= ${first} and height < ${first + BigInt(count)} and transactions is not null) b
-    where total <= ${maxBytes} or height = ${first}
+      select height, hash, header, commit_qc, transactions, size_bytes, sum(size_bytes) over (order by height) as total
+      from block where height between ${first} and ${end} and transactions is not null) b
+    where total - size_bytes <= ${maxBytes} or height <= ${first + 1n}
     order by height`;
+  const rows = unpackRows(stored).filter(({ fits }) => fits);
   const last = rows.at(-1);
   // Return nothing if the stored chain starts above the requested height.
   if (last === undefined || rows[0]?.height !== first) return [];
@@ -125,12 +136,14 @@ export async function readHeaders(
   return headers;
 }
 
-function readHeaderRange(sql: Sql, first: bigint, count: number) {
-  return sql<(StoredHeader & HeaderRow)[]>`
-    select height, unpack_header(header) as header, coalesce(commit_qc, '') as "commitQc",
-      (select h from block n, unpack_header(n.header) h where n.height = b.height + 1 and sha256(h) = n.hash) as child,
+async function readHeaderRange(sql: Sql, first: bigint, count: number): Promise<(StoredHeader & HeaderRow)[]> {
+  const end = first + BigInt(count);
+  // One row more, for the QC in its header.
+  const stored = await sql<(StoredHeader & BlockRow)[]>`
+    select height, hash, header, coalesce(commit_qc, '') as "commitQc",
       coalesce((select validators from validator_change c where c.height = b.height), '') as validators
-    from block b where height >= ${first} and height < ${first + BigInt(count)} order by height`;
+    from block b where height between ${first} and ${end} order by height`;
+  return unpackRows(stored).filter(({ height }) => height < end);
 }
 
 /** Below the first stored header: the `from` that selects the next change of the validator set, or else that header. */
@@ -145,11 +158,11 @@ async function findNextKeptHeader(sql: Sql, from: bigint): Promise<bigint | null
 /** Null unless the pages hold the transactions of the header, which must be intact. */
 function assemble(row: BodyRow, pages: ReadonlyMap<bigint, readonly Page[]>, skipsHash = false): Uint8Array | null {
   try {
-    const body = (pages.get(row.height) ?? []).flatMap(decodeTransactionPage).map(({ bytes }) => bytes);
+    const body = decodeBody(pages.get(row.height) ?? []);
     const isWhole = skipsHash
-      ? body.length === row.transactions
-      : equalBytes(bodyRoot(body), decodeHeader(row.header).bodyRoot);
-    return isWhole ? joinBlock(row.header, encodeBody(body)) : null;
+      ? body.starts.length === row.transactions
+      : equalBytes(bodyRootOf(body), decodeHeader(row.header).bodyRoot);
+    return isWhole ? joinBlock(row.header, body.bytes) : null;
   } catch (error) {
     if (error instanceof RangeError) return null;
     throw error;
