@@ -3,6 +3,7 @@ import type { RelayRules } from '#chain/relays/relay-rules.ts';
 import { applicationSessionId, sessionStartedAt } from '#chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, termAt } from '#chain/state/actor.ts';
 import { type ClaimId, claimKey } from '#chain/state/relays/claim.ts';
+import { toEncodedSession } from '#chain/state/relays/encoded-session.ts';
 import { type ReportId, reportKey } from '#chain/state/relays/report.ts';
 import { datedCardsKey } from '#chain/state/relays/report-cards.ts';
 import { defaultService, type Service, serviceKey, settingsAt } from '#chain/state/relays/service.ts';
@@ -67,7 +68,7 @@ export class RelayView {
     const startsSession = last === undefined || height >= last.height + last.blocks;
     return {
       actors,
-      sessions,
+      sessions: sessions.map(toEncodedSession),
       claims: distinct([...request.claims.map((id) => state.record('claim', claimKey(id))), ...dueClaims]),
       seats: request.claims.map((id) => countSeats(seatings.get(id.sessionHeight), id)),
       reports: distinct([...request.reports.map((id) => state.record('report', reportKey(id))), ...dueReports]),

@@ -2,6 +2,7 @@ import type { ActorKey, RelayRequest, RelayStateReply } from '#actors/pocket/per
 import { toHex } from '#chain/encoding/hex.ts';
 import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '#chain/state/actor.ts';
 import { claimKey } from '#chain/state/relays/claim.ts';
+import { fromEncodedSession } from '#chain/state/relays/encoded-session.ts';
 import { reportKey } from '#chain/state/relays/report.ts';
 import { datedCardsKey } from '#chain/state/relays/report-cards.ts';
 import { serviceKey } from '#chain/state/relays/service.ts';
@@ -46,7 +47,7 @@ export function relayView(request: RelayRequest, answer: RelayStateReply, { stak
     actors: new Map(relayTypes(staking).map(byType)),
     read: { ...readKeys(request, answer, relayTypes(staking)), claims: seats },
     staked: new Map(answer.staked.map(({ type, count }) => [type, count])),
-    sessions: answer.sessions,
+    sessions: answer.sessions.map(fromEncodedSession),
     claims: answer.claims,
     reports: answer.reports,
     services: answer.services,
