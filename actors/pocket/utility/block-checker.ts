@@ -6,7 +6,7 @@ import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { ABSENT } from '#wasm/key-table.ts';
 import { concatBytes, type Slices } from '#wasm/slices.ts';
 import type { BatchView } from './core/ledger/batch/batch-ledger.ts';
-import type { RecentTransfers } from './core/ledger/batch/recent-transfers.ts';
+import { RecentTransfers } from './core/ledger/batch/recent-transfers.ts';
 import type { TransactionBatch } from './core/ledger/batch/transaction-batch.ts';
 import { RelayOverlay } from './core/ledger/relays/relay-overlay.ts';
 import type { LedgerRules } from './core/ledger/rules.ts';
@@ -17,7 +17,7 @@ import type { Verifier } from './verifier.ts';
 /** Decodes the transactions of other nodes' blocks, and verifies the signatures that are new to this node. */
 export class BlockChecker {
   readonly #mempool: Mempool;
-  readonly #recent: RecentTransfers;
+  #recent: RecentTransfers;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
 
@@ -55,10 +55,15 @@ export class BlockChecker {
     }
   }
 
-  /** Verifies the signatures of several small blocks in one batch. Faults are left for their execution to report. */
+  /**
+   * Parses, hashes and verifies the transactions of several small blocks in one batch. Later checks recall only these
+   * transfers, so the checker must serve no other blocks. Faults are left for their execution to report.
+   */
   async preverify(blocks: readonly Uint8Array[]): Promise<void> {
     try {
-      await this.check(splitBody(concatBytes(blocks.map((block) => splitBlock(block).body))));
+      this.#recent = new RecentTransfers();
+      const batch = await this.check(splitBody(concatBytes(blocks.map((block) => splitBlock(block).body))));
+      batch.keepIn(this.#recent);
     } catch (error) {
       if (!isInvalidData(error)) throw error;
     }
