@@ -13,6 +13,9 @@ import { blockHash, type Header } from './block.ts';
 /** Separates these proofs from those of leader election and relay mining, which may use the same key. */
 const DOMAIN = 'potoroo/beacon/1';
 
+/** By proof. A block's beacon is needed several times, and deriving it takes two square roots. */
+const outputs = new WeakMap<Uint8Array, Uint8Array | null>();
+
 /** Finds a validator's key by its hex address, as a ValidatorSet does. */
 export interface ValidatorKeys {
   byAddress(address: string): { readonly publicKey: Uint8Array } | undefined;
@@ -36,7 +39,7 @@ export function proveBeacon(seed: Uint8Array, input: BeaconInput): Uint8Array {
  */
 export function beaconOf(header: Header): Uint8Array {
   if (header.beacon === undefined) return blockHash(header);
-  const output = vrfOutput(header.beacon.proof);
+  const output = outputOf(header.beacon.proof);
   ensure(output !== null, 'HEADER', 'beacon_proof', 'is not a VRF proof');
   return output.slice(0, HASH_BYTES);
 }
@@ -51,17 +54,22 @@ export function hasValidBeaconProof(header: Header, validators: ValidatorKeys): 
   if (beacon === undefined) return true;
   const proposer = validators.byAddress(toHex(proposerAddress));
   if (proposer === undefined) return false;
-  return (
-    vrfVerify(proposer.publicKey, encodeInput({ networkId, height, previous: beacon.previous }), beacon.proof) !== null
-  );
+  const input = encodeInput({ networkId, height, previous: beacon.previous });
+  const output = vrfVerify(proposer.publicKey, input, beacon.proof);
+  if (output !== null) outputs.set(beacon.proof, output);
+  return output !== null;
 }
 
 /** True if the header's proof is over its parent's beacon. Once a chain has the beacon, every later header needs it. */
 export function continuesBeacon(header: Header, parent: Header): boolean {
   if (header.beacon === undefined) return parent.beacon === undefined;
   if (parent.beacon === undefined) return equalBytes(header.beacon.previous, header.parentHash);
-  const output = vrfOutput(parent.beacon.proof);
+  const output = outputOf(parent.beacon.proof);
   return output !== null && equalBytes(header.beacon.previous, output.subarray(0, HASH_BYTES));
+}
+
+function outputOf(proof: Uint8Array): Uint8Array | null {
+  return outputs.getOrInsertComputed(proof, vrfOutput);
 }
 
 function encodeInput({ networkId, height, previous }: BeaconInput): Uint8Array {

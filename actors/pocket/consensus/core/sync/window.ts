@@ -1,7 +1,9 @@
-import { blockHash, decodeBlock, type Header, verifiedHeader } from '#chain/blocks/block.ts';
+import { decodeBlock, type Header, verifiedHeader } from '#chain/blocks/block.ts';
+import { splitBlock } from '#chain/blocks/body.ts';
 import { isInvalidData, nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import type { SyncedBlock } from '#chain/sync/sync.ts';
 import { hasCode, invariant } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { getKnownBlock, report, type State, setTimer } from '../state.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {
@@ -205,7 +207,8 @@ function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: 
   const header = headerOf(block);
   if (typeof header === 'string') return header;
   if (header.height !== height || header.networkId !== s.settings.networkId) return 'wrong_block';
-  return { bytes: block, commitQc, header, hash: blockHash(header), peer, certified: null, executed: false };
+  const hash = sha256(splitBlock(block).header);
+  return { bytes: block, commitQc, header, hash, peer, certified: null, executed: false };
 }
 
 function headerOf(block: Uint8Array): Header | string {
