@@ -35,7 +35,7 @@ export const CATCH_UP_CHAIN = {
 } as const;
 
 /** The two parts of a chain. Each system fills its full blocks as it does when it is saturated. */
-export interface BuiltChain {
+interface BuiltChain {
   readonly lastSmallHeight: number;
   readonly lastFullHeight: number;
   /** In the full blocks. */
@@ -51,7 +51,7 @@ export async function measureCatchUp(contenders: readonly Contender[], settings:
   return turns;
 }
 
-export async function buildChain(network: Network, { workload, warmUp }: Settings): Promise<BuiltChain> {
+async function buildChain(network: Network, { workload, warmUp }: Settings): Promise<BuiltChain> {
   const [supply, lastSmallHeight] = [workload.supply(), Math.ceil(SMALL_BLOCKS * warmUp)];
   await addSmallBlocks(network, supply, lastSmallHeight);
   const full = await addFullBlocks(network, supply, BULK_TRANSFERS * warmUp);
@@ -95,7 +95,7 @@ async function restartPeers({ validators, processes }: Network, height: number):
 }
 
 /** Measures only the last validator, from its first block until it has them all. */
-export async function sync({ system, network }: Contender, chain: BuiltChain): Promise<Turn[]> {
+async function sync({ system, network }: Contender, chain: BuiltChain): Promise<Turn[]> {
   const late = network.validators.at(-1)!;
   late.wipe();
   network.processes.push(late.start());

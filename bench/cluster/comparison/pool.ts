@@ -44,6 +44,8 @@ export function poolTurns(turns: readonly Turn[]): Turn {
     ...(last.payments_per_s !== undefined && {
       payments_per_s,
       cpu_us_per_payment: (1e6 * usage.cores) / payments_per_s,
+    }),
+    ...(last.latency_ms !== undefined && {
       latency_ms: meanPercentiles((turn) => turn.latency_ms!),
       pause_s: max((turn) => turn.pause_s!),
     }),
