@@ -147,5 +147,9 @@ function recordedUrl(record: string): string | undefined {
 }
 
 function chainMissing({ home }: HomeLayout): CodedError {
-  return new CodedError('CHAIN_MISSING', `${home} has no chain yet. Start its node once to create it.`, { home });
+  return new CodedError(
+    'CHAIN_MISSING',
+    `${home} has no chain yet. Start its node once to create it, and wait until it has synced.`,
+    { home },
+  );
 }

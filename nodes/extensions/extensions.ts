@@ -109,9 +109,9 @@ export class Extensions {
   }
 }
 
-/** If the height stays unknown, returns 0, from which no event can be missed. */
+/** If the height stays unknown, or the node has no chain yet, returns 0, from which no event can be missed. */
 async function readHeight(tip: SharedTip): Promise<number> {
-  for (let polls = 0; polls < MAX_TIP_POLLS; polls++) {
+  for (let polls = 0; polls < MAX_TIP_POLLS && !tip.isPending; polls++) {
     const { height } = tip;
     if (height !== null) return Number(height);
     await sleep(TIP_POLL_MS);

@@ -112,6 +112,8 @@ export interface PersistenceStart extends Schedule {
   genesis: Genesis;
   /** The genesis file, from which a new database gets its accounts. */
   genesisSource: PinnedText;
+  /** A new node then keeps the genesis state in memory, and writes it only if no snapshot replaces it. */
+  expectsSnapshot?: boolean | undefined;
   /** The memory of the SharedTip that rpc reads. */
   sharedTip?: SharedArrayBuffer | undefined;
   /** Directory of the snapshots, absolute. */

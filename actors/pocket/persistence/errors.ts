@@ -22,7 +22,8 @@ export const PERSISTENCE_ERRORS = {
   SESSION_UNKNOWN: 'The session at this height is already settled or has not started.',
   SESSION_APPLICATION_UNKNOWN: 'The application was not staked for the service when the session started.',
   SESSION_EMPTY: 'No servicer was staked for the service when the session started.',
-  CHAIN_MISSING: 'The database holds no chain. The node was never started, or its database was deleted.',
+  CHAIN_MISSING:
+    'The database holds no chain. The node was never started, is still waiting for its first snapshot, or its database was deleted.',
   ROLLBACK_BEYOND_GENESIS: 'The chain has fewer blocks than the rollback would remove.',
   ROLLBACK_BEFORE_STATE:
     'The node was pruned or started from a snapshot, and has no earlier state. Remove fewer blocks. To go back further, move the database aside and restore an earlier backup.',

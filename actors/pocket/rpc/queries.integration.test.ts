@@ -4,6 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
 import { Registry } from 'prom-client';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { migrateSchema, ROW_VERSION } from '#actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent } from '#actors/pocket/persistence/testing/harness.ts';
 import { getHolding } from '#api/routes/holders/explorer.ts';
@@ -526,6 +527,21 @@ test('the connection pool is read-only', async () => {
     database.query('write', (sql) => sql`delete from block`),
     /read-only transaction/,
   );
+  await database.stop();
+});
+
+test('no query runs while a new node has stored no state', async () => {
+  const tip = new SharedTip();
+  const limits = { connections: 1, statementTimeoutMs: 1_000, maxQueries: 1 };
+  const metrics = rpcMetrics(new Registry());
+  const database = new Database({ url: server.url, schema: 'potoroo', tip, ...limits, clock: systemClock, metrics });
+  for (const method of ['query', 'queryTip', 'queryHealth'] as const) {
+    const read = () => database[method]('one', (sql) => sql`select 1`);
+    tip.setPending(true);
+    await assert.rejects(read(), { code: 'CHAIN_MISSING' });
+    tip.setPending(false);
+    assert.equal((await read()).length, 1);
+  }
   await database.stop();
 });
 

@@ -3,10 +3,8 @@ import type { GenesisLists } from '#chain/genesis/genesis.ts';
 import type { IbcChange } from '#chain/ibc/entries.ts';
 import type { Actor } from '#chain/state/actor.ts';
 import { RECORD_TREES, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
-import { actorBytes, ENTRY_BYTES, encodedDelegatorBytes, ibcEntryBytes, recordBytes } from '#chain/state/state-size.ts';
-import { viewOf } from '#wasm/slices.ts';
+import { actorBytes, ENTRY_BYTES, ibcEntryBytes, recordBytes } from '#chain/state/state-size.ts';
 import type { ActorKey, ChangeSet } from '../protocol.ts';
-import { type LeafRows, ROW_HEAD_BYTES, valueBytesAt } from './leaves/leaf-rows.ts';
 import type { RecordStores, RelayLayer } from './relays/layer.ts';
 import type { KeyGroup } from './replay-window.ts';
 
@@ -30,18 +28,6 @@ export function sizeOfRecords(records: RecordStores<null>): number {
   return sum(RECORD_TREES, (tree) =>
     sum<RecordTypes[RecordTree] | null>(records[tree].values(), (one) => recordBytes(tree, one)),
   );
-}
-
-/** It decodes nothing, and is valid once the rows have matched a state hash. */
-export function sizeOfDelegators(rows: LeafRows): number {
-  const view = viewOf(rows);
-  let bytes = 0;
-  for (let at = 0; at < rows.length;) {
-    const start = at + ROW_HEAD_BYTES;
-    at = start + valueBytesAt(view, at);
-    bytes += encodedDelegatorBytes(rows.subarray(start, at));
-  }
-  return bytes;
 }
 
 export function sizeOfIbc(entries: readonly IbcChange[]): number {

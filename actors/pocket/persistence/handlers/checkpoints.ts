@@ -33,7 +33,8 @@ export function checkpointHandlers(store: () => Store): Handlers {
       return { first: await database.run(deadlineMs, readIbcStart), tip: chain.height };
     },
     async checkpointSet({ height }, { deadlineMs }) {
-      const { database, rules } = store();
+      const { database, deferred, rules } = store();
+      deferred.requireWritten();
       return { validators: await database.run(deadlineMs, (sql) => readCheckpointSet(sql, height, rules)) };
     },
     async voters({ height }, { deadlineMs }) {

@@ -12,19 +12,18 @@ import { isRecordTree, RECORD_KINDS, RECORD_TREES, type RecordTree } from '#chai
 import { ENTRY_BYTES } from '#chain/state/state-size.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { runSteps } from '#runtime/util/steps.ts';
-import { TrieKernel } from '#wasm/trie/trie.ts';
 import { BalanceEntries } from '../core/balance-entries.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import { findDifferingTrees } from '../core/header.ts';
-import { hashAllLeaves } from '../core/leaves/hash-leaves.ts';
+import type { HashedTables } from '../core/leaves/hashed-tables.ts';
 import { TABLE_TREES } from '../core/leaves/leaf-table.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
 import { StateIndex } from '../core/state-index.ts';
 import { sizeOfActors, sizeOfIbc, sizeOfRecords } from '../core/state-size.ts';
-import { reserveLeaves, StateTries } from '../core/tries.ts';
+import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators, validatorRules } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
@@ -34,8 +33,8 @@ import type { Sql } from './pool.ts';
 import type { Progress } from './progress-log.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
-import { loadTables } from './trie-cache/load-tables.ts';
-import { type CacheOptions, readCachedTrie } from './trie-cache/read-cache.ts';
+import { type CacheUse, NOT_CACHED, openTables } from './trie-cache/open-tables.ts';
+import type { CacheOptions } from './trie-cache/read-cache.ts';
 
 /** The thread can send a heartbeat after this many values. */
 const SLICE_VALUES = 5_000;
@@ -77,9 +76,12 @@ export interface LoadedState {
   readonly relays: RelayState;
   /** The first height with relays, or null if they are not enabled yet. */
   readonly relaysBegan: bigint | null;
+  readonly cached: CacheUse;
 }
 
 export interface LoadOptions {
+  /** The accounts and delegators, if they were just built. They are not read back, and the state takes their tries. */
+  readonly hashed?: HashedTables | undefined;
   /** Without it, every leaf is hashed. */
   readonly cache?: CacheOptions | undefined;
   readonly progress?: Progress | undefined;
@@ -109,14 +111,14 @@ export async function loadState(tx: Transaction, genesis: Genesis, options: Load
   const params = await tx()<ParamRow[]>`
     select distinct on (name) name, value, height from param order by name desc, height desc`;
   const rows = { actors, values, params };
-  const { tries, index, relays, bytes } = await rebuild(tx, header, genesis.txWindowBlocks, rows, options);
+  const { tries, index, relays, bytes, cached } = await rebuild(tx, header, genesis.txWindowBlocks, rows, options);
   try {
     requireEqual(header, tries);
     const voters = await readVoters(tx(), header, rules);
     const recordBytes = await fillRelayState(relays, actors, values);
     const byName = new Map(params.map(({ name, value }) => [name, value]));
     const validators = Validators.of(rules, actors, byName, values);
-    const stateBytes = bytes + sizeOfActors(actors) + recordBytes;
+    const stateBytes = bytes + sizeOfActors(actors) + recordBytes + (await runSteps(relays.delegators.measuring()));
     const tip = {
       header,
       hash: block.hash,
@@ -127,7 +129,7 @@ export async function loadState(tx: Transaction, genesis: Genesis, options: Load
       params: byName,
       stateBytes,
     };
-    return { tip, index, relays, relaysBegan: storedRelaysStart(params) };
+    return { tip, index, relays, cached, relaysBegan: storedRelaysStart(params) };
   } catch (error) {
     tries.release();
     throw error;
@@ -153,32 +155,25 @@ async function* slicesOf(values: readonly ValueChange[]): AsyncGenerator<ValueCh
   }
 }
 
-/** @returns `bytes`: the size of the accounts, the delegators, the IBC state and the replay keys */
+/** @returns `bytes`: the size of the accounts, the IBC state and the replay keys */
 async function rebuild(
   tx: Transaction,
   header: Header,
   windowBlocks: number,
   { actors, values, params }: { actors: Actor[]; values: ValueChange[]; params: ParamRow[] },
-  { cache, progress }: LoadOptions,
-): Promise<{ tries: StateTries; index: StateIndex; relays: RelayState; bytes: number }> {
+  { cache, hashed, progress }: LoadOptions,
+): Promise<{ tries: StateTries; index: StateIndex; relays: RelayState; bytes: number; cached: CacheUse }> {
   const { height } = header;
-  const index = new StateIndex();
-  const relays = new RelayState();
   await tx()`set local idle_in_transaction_session_timeout = 0`;
   await tx()`set local statement_timeout = 0`;
-  const tables = { account: index.accounts, delegator: relays.delegators };
-  let bytes = await loadTables(tx, height, tables, progress);
-  // A restore holds two states, and one memory has room for only one of the largest size.
-  const memory = new TrieKernel();
-  reserveLeaves(memory, tables.account.size + tables.delegator.size);
+  const opened = hashed ? { ...hashed, cached: NOT_CACHED } : await openTables(tx, header, { cache, progress });
+  const { tables, memory, cached } = opened;
+  const index = new StateIndex(undefined, tables.account);
+  const relays = new RelayState(tables.delegator);
+  let bytes = 0;
   let tries = StateTries.empty(memory);
   try {
-    for (const tree of TABLE_TREES) {
-      const table = tables[tree];
-      progress?.({ step: 'hashing', tree, rows: table.size });
-      const cached = cache && (await readCachedTrie(cache, { tree, table, header, memory }));
-      tries = tries.adopt(tree, cached ?? (await runSteps(hashAllLeaves(table, memory))));
-    }
+    for (const tree of TABLE_TREES) tries = tries.adopt(tree, opened.tries[tree]);
     const pools = packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`);
     index.pools.apply(pools, height);
     tries = tries.advance({
@@ -203,7 +198,7 @@ async function rebuild(
       tries = tries.advance(changes.tries);
       for (const group of changes.groups) index.window.add(group);
     }
-    return { tries, index, relays, bytes: bytes + ENTRY_BYTES * index.window.unbound };
+    return { tries, index, relays, cached, bytes: bytes + ENTRY_BYTES * (index.accounts.size + index.window.unbound) };
   } catch (error) {
     tries.release();
     throw error;

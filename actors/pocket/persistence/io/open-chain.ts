@@ -11,14 +11,17 @@ import { type PinnedText, readPinnedText } from '#runtime/io/files/pinned-text.t
 import { toArrays } from '#wasm/slices.ts';
 import { ChainState } from '../core/chain-state.ts';
 import { genesisHash } from '../core/genesis/genesis-block.ts';
+import type { HashedTables } from '../core/leaves/hashed-tables.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
-import { writeGenesis } from './genesis/write-genesis.ts';
+import type { UnwrittenGenesis } from './genesis/deferred-genesis.ts';
+import { buildGenesis, writeBlockAndRows, writeGenesis } from './genesis/write-genesis.ts';
 import { recordTotal } from './history/account-totals.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
 import { progressLog } from './progress-log.ts';
 import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
+import type { CacheUse } from './trie-cache/open-tables.ts';
 import type { CacheOptions } from './trie-cache/read-cache.ts';
 import { recordStateSize } from './write-block.ts';
 
@@ -28,36 +31,37 @@ interface ChainOptions {
   readonly proofs: ProofLimits;
 }
 
+interface OpenOptions extends ChainOptions {
+  readonly genesis: Genesis;
+  readonly genesisSource: PinnedText;
+  readonly expectsSnapshot: boolean;
+  readonly cache: CacheOptions;
+  readonly deadlineMs: number;
+  readonly log: Logger;
+}
+
+interface OpenedChain {
+  readonly chain: ChainState;
+  readonly cached: CacheUse;
+  /** Null if the database holds the chain. */
+  readonly unwritten: UnwrittenGenesis | null;
+}
+
 /**
- * Loads the chain from the database. Writes genesis if the database is empty, rebuilds and verifies the state, and
- * restores the staged blocks.
+ * Loads the chain from the database, verifies its state, and restores the staged blocks. An empty database gets genesis,
+ * unless a snapshot is expected.
  * @throws GENESIS_MISMATCH, STATE_CORRUPT, RELAYS_HEIGHT, UPGRADE_MISMATCH
  */
-export async function openChain(
-  database: Database,
-  options: ChainOptions & {
-    genesis: Genesis;
-    genesisSource: PinnedText;
-    cache: CacheOptions;
-    deadlineMs: number;
-    log: Logger;
-  },
-): Promise<ChainState> {
-  const { genesis, cache, deadlineMs, log } = options;
-  const loaded = await database.transaction(
-    deadlineMs,
-    async (tx) => {
-      // All reads share one database snapshot, because a commit from before the restart may still be in progress.
-      await tx()`set transaction isolation level repeatable read`;
-      await tx()`set local statement_timeout = 0`;
-      await requireGenesis(tx, options.genesisSource, log);
-      const state = await loadState(tx, genesis, { cache, progress: progressLog(log, 'loading the state') });
-      await recordStateSize(tx, state.tip);
-      await recordTotal(tx, { height: state.tip.header.height, amount: state.index.accounts.total });
-      return state;
-    },
-    LONG_ATTEMPT_MS,
-  );
+export async function openChain(database: Database, options: OpenOptions): Promise<OpenedChain> {
+  const { deadlineMs, log } = options;
+  const load = async (tx: Transaction): Promise<Loaded> => {
+    // All reads share one database snapshot, because a commit from before the restart may still be in progress.
+    await tx()`set transaction isolation level repeatable read`;
+    await tx()`set local statement_timeout = 0`;
+    const isDeferred = options.expectsSnapshot && (await readGenesisHash(tx)) === null;
+    return isDeferred ? loadUnwritten(tx, options) : loadStored(tx, options);
+  };
+  const { loaded, unwritten } = await database.transaction(deadlineMs, load, LONG_ATTEMPT_MS);
   const chain = buildChainState(loaded, options);
   const proposals = await database.run(deadlineMs, readProposals);
   const lost: Uint8Array[] = [];
@@ -66,7 +70,31 @@ export async function openChain(
     if (!restage(chain, row, pages, log)) lost.push(row.hash);
   }
   await database.run(deadlineMs, (sql) => deleteProposals(sql, lost));
-  return chain;
+  return { chain, cached: loaded.cached, unwritten };
+}
+
+interface Loaded extends Pick<OpenedChain, 'unwritten'> {
+  readonly loaded: LoadedState;
+}
+
+async function loadStored(tx: Transaction, { genesis, genesisSource, cache, log }: OpenOptions): Promise<Loaded> {
+  const hashed = await requireGenesis(tx, genesisSource, log);
+  const loaded = await loadState(tx, genesis, { cache, hashed, progress: progressLog(log, 'loading the state') });
+  await recordStateSize(tx, loaded.tip);
+  await recordTotal(tx, { height: loaded.tip.header.height, amount: loaded.index.accounts.total });
+  return { loaded, unwritten: null };
+}
+
+/** The state is loaded like any other, from rows that are then rolled back. The accounts and delegators need none. */
+async function loadUnwritten(tx: Transaction, { genesis, genesisSource: source, log }: OpenOptions): Promise<Loaded> {
+  log.info({ network: genesis.networkId }, 'reading the genesis state, which is stored only if no snapshot is used');
+  const progress = progressLog(log, 'still reading the genesis state');
+  const built = await buildGenesis(parseGenesis(readPinnedText(source)), source.file.name, progress);
+  await tx()`savepoint empty`;
+  await writeBlockAndRows(tx, built);
+  const loaded = await loadState(tx, genesis, { hashed: built.hashed, progress });
+  await tx()`rollback to savepoint empty`;
+  return { loaded, unwritten: { ...built, tip: loaded.tip } };
 }
 
 /** @throws RELAYS_HEIGHT, UPGRADE_MISMATCH */
@@ -117,17 +145,26 @@ export async function hasGenesis(sql: Sql): Promise<boolean> {
 
 /**
  * Writes genesis if the database holds no chain.
+ * @returns its accounts and delegators in that case
  * @throws GENESIS_MISMATCH, and the errors of reading the file
  */
-export async function requireGenesis(tx: Transaction, source: PinnedText, log: Logger): Promise<void> {
+export async function requireGenesis(
+  tx: Transaction,
+  source: PinnedText,
+  log: Logger,
+): Promise<HashedTables | undefined> {
   const stored = await readGenesisHash(tx);
   // The stored hash is that of the canonical text, so a file in canonical form need not be parsed.
-  if (stored !== null && toHex(stored) === source.sha256) return;
+  if (stored !== null && toHex(stored) === source.sha256) return undefined;
   const genesis = parseGenesis(readPinnedText(source));
-  if (stored !== null) return requireSameGenesis(stored, genesis);
+  if (stored !== null) {
+    requireSameGenesis(stored, genesis);
+    return undefined;
+  }
   const size = { accounts: genesis.accounts.length, state_file_bytes: genesis.stateFile?.bytes };
   log.info({ network: genesis.networkId, ...size }, 'writing the genesis state');
-  await writeGenesis(tx, genesis, source.file.name, progressLog(log, 'still writing the genesis state'));
+  const progress = progressLog(log, 'still writing the genesis state');
+  return (await writeGenesis(tx, genesis, source.file.name, progress)).hashed;
 }
 
 function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {

@@ -158,6 +158,7 @@ export async function startActor(
     interval?: number;
     retention?: number;
     startFrom?: 'genesis';
+    expectsSnapshot?: boolean;
     sqlRows?: boolean;
     cores?: number;
     /** The memory of the SharedTip of an earlier incarnation. */
@@ -199,6 +200,7 @@ export async function startActor(
       },
       genesis: parseGenesis(text),
       genesisSource: options.genesisSource ?? keptText(text),
+      expectsSnapshot: options.expectsSnapshot,
       relaysFrom: options.relaysFrom ?? null,
       haltHeight: options.haltHeight,
       upgradeV2: options.upgradeV2,

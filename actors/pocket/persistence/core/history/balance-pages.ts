@@ -81,6 +81,18 @@ export function withoutHeights(dated: DatedBalances): BalanceList {
   return balances;
 }
 
+/** The rows whose last change is above a height. It overwrites `dated`. */
+export function changedAfter(dated: DatedBalances, height: bigint): DatedBalances {
+  const view = viewOf(dated);
+  let kept = 0;
+  for (let at = 0; at + DATED_BYTES <= dated.length; at += DATED_BYTES) {
+    if (view.getBigUint64(at + BALANCE_BYTES) <= height) continue;
+    copyWords(view, at, view, kept, DATED_BYTES);
+    kept += DATED_BYTES;
+  }
+  return dated.subarray(0, kept);
+}
+
 /** Keeps the row that was added last for each address. */
 export class LatestBalances {
   readonly #addresses = new KeyTable(ADDRESS_BYTES);

@@ -8,7 +8,6 @@ import { finishSteps } from '#runtime/util/steps.ts';
 import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { delegatorValue, holder } from '../../testing/holders.ts';
 import { DelegatorMap } from '../delegation/delegator-map.ts';
-import { sizeOfDelegators } from '../state-size.ts';
 import { hashAllLeaves, hashChangedLeaves } from './hash-leaves.ts';
 import { listLeafRows, matchLeafRows, packLeafRows } from './leaf-rows.ts';
 
@@ -54,9 +53,9 @@ test('a cache leads to the trie of any other table, whatever blocks wrote before
 test('an encoded delegator counts as much as the decoded one', () => {
   for (let version = 0; version < 16; version++) {
     const leaf = delegatorValue(1, version);
-    assert.equal(
-      sizeOfDelegators(packLeafRows([leaf, leaf])),
-      2 * recordBytes('delegator', decodeDelegator(leaf.value)),
-    );
+    const table = new DelegatorMap();
+    table.load(packLeafRows([leaf, delegatorValue(2, version), delegatorValue(3, version)]));
+    table.delete(toHex(holder(2)));
+    assert.equal(finishSteps(table.measuring()), 2 * recordBytes('delegator', decodeDelegator(leaf.value)));
   }
 });

@@ -27,6 +27,20 @@ export function packLeafRows(leaves: readonly { key: Uint8Array; value: Uint8Arr
   return rows;
 }
 
+/** Returns `rows` itself if each has a value. */
+export function withoutEmptyRows(rows: LeafRows): LeafRows {
+  const view = viewOf(rows);
+  const runs: LeafRows[] = [];
+  let start = 0;
+  for (let at = 0, length = 0; at < rows.length; at += ROW_HEAD_BYTES + length) {
+    length = valueBytesAt(view, at);
+    if (length > 0) continue;
+    runs.push(rows.subarray(start, at));
+    start = at + ROW_HEAD_BYTES;
+  }
+  return start === 0 ? rows : Buffer.concat([...runs, rows.subarray(start)]);
+}
+
 /**
  * Lists a table as it was when `changed` was cleared, in pages that are valid until the next. An entry that has changed
  * since then gets an empty value, which equals no other. So blocks can go on, and the table needs no copy.

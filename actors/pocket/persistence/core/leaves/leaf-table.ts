@@ -17,6 +17,8 @@ export interface LeafTable {
   readonly size: number;
   /** The total length of the values. */
   readonly bytes: number;
+  /** Fills a new table from the `LeafRows` of its cache, which it copies. Only an entry without a value is left in `changed`. */
+  loadCached(rows: Uint8Array): void;
   /** 0 if the entry has no value. */
   valueBytes(entry: number): number;
   copyValue(entry: number, target: DataView, at: number): void;

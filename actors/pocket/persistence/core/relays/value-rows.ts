@@ -42,7 +42,7 @@ export function recordRow(tree: RecordTree, value: Uint8Array): ValueRow {
   return { tree, key, value, goneHeight: goneHeight ?? NEVER };
 }
 
-export function delegatorRow(delegator: Delegator, value: Uint8Array): ValueRow {
+function delegatorRow(delegator: Delegator, value: Uint8Array): ValueRow {
   const tree = 'delegator';
   return { tree, key: delegator.address, value, goneHeight: NEVER, decoded: { tree, delegator } };
 }

@@ -1,6 +1,5 @@
 import { tallyJson } from '#chain/state/referenda/referendum-json.ts';
-import { openedPositions, type PositionKey } from '../../core/delegation/position-keys.ts';
-import type { ValueRow } from '../../core/relays/value-rows.ts';
+import type { PositionKey } from '../../core/delegation/position-keys.ts';
 import type { StagedBlock } from '../../core/staging.ts';
 import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
 import type { TableRows } from '../sql/insert.ts';
@@ -10,7 +9,7 @@ import type { TableRows } from '../sql/insert.ts';
  * position keys, and leaves the votes and results empty.
  */
 
-const POSITION_KEYS: CopyTarget = {
+export const POSITION_KEYS: CopyTarget = {
   table: 'position_key',
   columns: { height: 'int8', validator: 'text', delegator: 'text' },
 };
@@ -35,22 +34,18 @@ export const HOLDER_TABLES: readonly string[] = [POSITION_KEYS, VOTES, RESULTS].
 
 export function holderRows(blocks: readonly StagedBlock[]): TableRows[] {
   return [
-    { target: POSITION_KEYS, rows: blocks.flatMap((block) => keyRows(block.header.height, block.openedPositions)) },
+    { target: POSITION_KEYS, rows: blocks.flatMap(keyRows) },
     { target: VOTES, rows: blocks.flatMap(voteRows) },
     { target: RESULTS, rows: blocks.flatMap(resultRows) },
   ];
 }
 
-/** The keys of all positions among some values of genesis or of a snapshot. */
-export function positionKeyRows(height: bigint, values: readonly ValueRow[]): TableRows {
-  const keys = values.flatMap(({ decoded }) =>
-    decoded?.tree === 'delegator' ? openedPositions(decoded.delegator) : [],
-  );
-  return { target: POSITION_KEYS, rows: keyRows(height, keys) };
+export function positionKeyRow(height: bigint, { validator, delegator }: PositionKey): ColumnValue[] {
+  return [height, validator, delegator];
 }
 
-function keyRows(height: bigint, keys: readonly PositionKey[]): ColumnValue[][] {
-  return keys.map(({ validator, delegator }) => [height, validator, delegator]);
+function keyRows({ header, openedPositions }: StagedBlock): ColumnValue[][] {
+  return openedPositions.map((key) => positionKeyRow(header.height, key));
 }
 
 function voteRows({ header: { height }, changes }: StagedBlock): ColumnValue[][] {

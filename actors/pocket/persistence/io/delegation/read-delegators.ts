@@ -20,13 +20,23 @@ const latestBelow = (key: string): string => `
   select key, value, gone_height from state_value
   where tree = 'delegator' and key < ${key} and height <= $2::bigint order by key desc, height desc limit 1`;
 
+/** Turns the latest rows of some keys into a `Batch`. */
+const batchOf = (rows: string): string => `
+  select (array_agg(key))[count(*)] as last, string_agg(${ROW}, '') filter (where gone_height > $2::bigint) as rows,
+    bool_or(length(key) <> ${ADDRESS_BYTES} or length(value) = 0) filter (where gone_height > $2::bigint) as "isMalformed"
+  from (${rows}) latest`;
+
 const PROBE = `with recursive walk as (
     (${latestBelow('$1::bytea')})
     union all
     select s.* from walk w cross join lateral (${latestBelow('w.key')}) s)
-  select (array_agg(key))[count(*)] as last, string_agg(${ROW}, '') filter (where gone_height > $2::bigint) as rows,
-    bool_or(length(key) <> ${ADDRESS_BYTES} or length(value) = 0) filter (where gone_height > $2::bigint) as "isMalformed"
-  from (select * from walk limit ${BATCH_KEYS}) latest`;
+  ${batchOf(`select * from walk limit ${BATCH_KEYS}`)}`;
+
+/** Reads a bounded number of versions. The next batch skips the older ones of its last key. */
+const WALK = batchOf(`select distinct on (key) key, value, gone_height from (
+  select key, height, value, gone_height from state_value
+  where tree = 'delegator' and key < $1::bytea and height <= $2::bigint
+  order by key desc, height desc limit ${BATCH_KEYS}) versions order by key desc, height desc`);
 
 interface Batch {
   readonly last: Uint8Array | null;
@@ -48,8 +58,13 @@ export async function* readDelegators(
   if (maxScannedBytes === null || (await isHistoryWithin(tx(), maxScannedBytes))) {
     yield* withoutPlan(tx(), 'indexscan', scanVersions(tx, height));
   } else {
-    yield* withoutPlan(tx(), 'sort', probeKeys(tx(), height));
+    yield* withoutPlan(tx(), 'sort', readBatches(tx(), PROBE, height));
   }
+}
+
+/** As `readDelegators`, for background work: each batch is short, and none is kept. @throws STATE_CORRUPT */
+export function walkDelegators(tx: Transaction, height: bigint): AsyncGenerator<LeafRows> {
+  return withoutPlan(tx(), 'sort', readBatches(tx(), WALK, height));
 }
 
 /** The index by `gone_height` lists the rows as they lie on disk. */
@@ -78,9 +93,9 @@ async function* scanVersions(tx: Transaction, height: bigint): AsyncGenerator<Le
   }
 }
 
-async function* probeKeys(sql: Sql, height: bigint): AsyncGenerator<LeafRows> {
+async function* readBatches(sql: Sql, query: string, height: bigint): AsyncGenerator<LeafRows> {
   for (let below: Uint8Array | null = ABOVE_ALL_KEYS; below !== null;) {
-    const batches: Batch[] = await sql.unsafe<Batch[]>(PROBE, [below, height], { prepare: true });
+    const batches: Batch[] = await sql.unsafe<Batch[]>(query, [below, height], { prepare: true });
     const { last, rows, isMalformed } = batches[0]!;
     if (isMalformed) throw malformed(height);
     if (rows !== null) yield rows;

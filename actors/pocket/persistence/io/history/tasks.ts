@@ -18,7 +18,7 @@ export async function runIndexTask(
   run: Runner,
   task: IndexTask,
   builder: IndexPageBuilder,
-  copyBalances?: () => CommittedBalances,
+  copyBalances?: () => CommittedBalances | undefined,
 ): Promise<number> {
   if (task.kind === 'merge') return runMergeTask(run, task.step, task.segments, builder);
   if (task.kind === 'checkpoint') return checkpointBalancesIfDue(run, task.tip, copyBalances);

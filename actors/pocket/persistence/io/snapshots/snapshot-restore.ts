@@ -8,14 +8,16 @@ import type { RelayRules } from '#chain/relays/relay-rules.ts';
 import { packBalances } from '#chain/state/balance-list.ts';
 import type { SnapshotManifest } from '#chain/sync/snapshot.ts';
 import { CodedError, hasCode } from '#runtime/errors.ts';
-import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
+import { runSteps } from '#runtime/util/steps.ts';
+import { TrieKernel } from '#wasm/trie/trie.ts';
+import { withHeight } from '../../core/history/balance-pages.ts';
+import { emptyTables, type HashedTables, hashTables } from '../../core/leaves/hashed-tables.ts';
+import { packLeafRows } from '../../core/leaves/leaf-rows.ts';
 import { SnapshotReader } from '../../core/snapshots/snapshot-rows.ts';
 import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
-import { queueAllAddresses } from '../history/account-history.ts';
 import { recordTotal } from '../history/account-totals.ts';
-import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
 import type { Progress } from '../progress-log.ts';
@@ -24,6 +26,7 @@ import { dropRowsUpTo } from '../sql-rows/rows.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { insertChanges } from '../validator-changes/write.ts';
 import { recordStateSize, writeRows, writeSnapshotBase } from '../write-block.ts';
+import { writeTables } from '../write-tables.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
 /** The tables of blocks and state. Genesis (block 0 and its file), validator set changes and the journal are kept. */
@@ -49,8 +52,8 @@ interface RestoreOptions {
 }
 
 /**
- * Replaces the chain in the database with a snapshot, in the caller's transaction, and rebuilds the state from the rows
- * as at startup. Concurrent readers see the old chain.
+ * Replaces the chain in the database with a snapshot, in the caller's transaction, and loads its state as at startup,
+ * but without reading the accounts and delegators back. Concurrent readers see the old chain.
  * @throws SNAPSHOT_INVALID, SNAPSHOT_INCOMPLETE, SNAPSHOT_NOT_NEEDED, STATE_HASH_MISMATCH
  */
 export async function restoreSnapshot(
@@ -64,14 +67,15 @@ export async function restoreSnapshot(
   await lockSchema(tx);
   const [tip] = await tx()<{ height: bigint; hash: Uint8Array }[]>`
     select height, hash from block order by height desc limit 1`;
+  let hashed: HashedTables | undefined;
   // An earlier attempt may have succeeded, and only its reply was lost.
   if (!equalBytes(tip!.hash, blockHash(manifest.header))) {
     requireBelow(tip!.height, manifest.header.height);
     await options.beforeReplace?.(tip!.height);
-    await replaceChain(tx, incoming, options);
+    hashed = await replaceChain(tx, incoming, options);
   }
   try {
-    const state = await loadState(tx, options.genesis, { progress: options.progress });
+    const state = await loadState(tx, options.genesis, { hashed, progress: options.progress });
     await adoptValidators(tx, manifest, state.tip.validators).catch((error: unknown) => {
       state.tip.tries.release();
       throw error;
@@ -104,27 +108,31 @@ async function replaceChain(
   tx: Transaction,
   incoming: SnapshotSource,
   { relays, progress }: RestoreOptions,
-): Promise<void> {
+): Promise<HashedTables> {
   const { header, commitQc, voters, chunks } = incoming.manifest;
   await dropRowsUpTo(tx(), header.height);
   // Truncate would block readers for the whole restore.
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
   const reader = new SnapshotReader(header.height, relays);
-  const balances = new LatestBalances();
+  const tables = emptyTables();
   let done = 0;
   for await (const { info, bytes } of incoming.chunks()) {
-    progress?.({ step: 'writing', chunks: done++, total: chunks.length });
+    progress?.({ step: 'reading', chunks: done++, total: chunks.length });
     for (const part of reader.read(info, bytes)) {
-      if (part.table === 'account') balances.add(withHeight(packBalances(part.rows), header.height));
+      if (part.table === 'account') tables.account.load(withHeight(packBalances(part.rows), header.height));
+      else if (part.table === 'state_value' && info.tree === 'delegator')
+        tables.delegator.load(packLeafRows(part.rows));
       else await writeRows(tx, header.height, part);
       await setImmediate();
     }
   }
-  await writeBaseBalances(tx, header.height, balances);
-  await queueAllAddresses(tx);
+  // A restore holds two states, and one memory has room for only one of the largest size.
+  const hash = (): Promise<HashedTables> => runSteps(hashTables(tables, new TrieKernel()));
+  const hashed = await writeTables(tx, tables, { height: header.height, isExclusive: false, progress }, hash);
   await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
+  return hashed;
 }
 
 /** Checks the validators of the restored state, and records them if the snapshot's own block changes the set. */

@@ -372,7 +372,7 @@ describe('snapshots', () => {
     }
     // Each of the refused states has 1,500 accounts, of some 170 bytes.
     const memories = created.mock.calls.map(({ arguments: [memory] }) => memory!);
-    assert.equal(new Set(memories).size, atStart + 3, 'each state has a memory of its own');
+    assert.equal(new Set(memories).size, 1 + 3, 'each state has a memory of its own');
     for (const { usage } of memories.slice(atStart)) assert.equal(usage.leaves, 0, 'their tries are released');
     await advance(node.actor);
     await restore(origin.actor, (await restart(node)).actor, HEIGHT);

@@ -161,18 +161,20 @@ export class Snapshots {
 
   /**
    * Replaces the chain with the incoming snapshot, atomically in one database transaction.
+   * @param prepare runs first in that transaction
    * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, SNAPSHOT_FORBIDDEN,
    * STATE_HASH_MISMATCH
    */
-  restore(deadlineMs: number): ReturnType<typeof loadState> {
+  restore(deadlineMs: number, prepare: (tx: Transaction) => Promise<void>): ReturnType<typeof loadState> {
     return this.#queue.run(async () => {
       const { database, genesis, relays, settings, clock, log, metrics } = this.#options;
       this.#incoming.requireComplete();
       const beganMs = clock.monotonicMs();
       try {
         const { height } = this.#incoming.manifest.header;
-        const work = (tx: Transaction) =>
-          restoreSnapshot(tx, this.#incoming, {
+        const work = async (tx: Transaction) => {
+          await prepare(tx);
+          return restoreSnapshot(tx, this.#incoming, {
             genesis,
             relays,
             progress: progressLog(log, 'restoring a snapshot'),
@@ -181,6 +183,7 @@ export class Snapshots {
               await adoptStagedChanges(tx, tip, height);
             },
           });
+        };
         const state = await database.transaction(deadlineMs, work, LONG_ATTEMPT_MS);
         await this.#adopt();
         this.#lacksSnapshotFrom = this.#store.heights.includes(height) ? null : height + 1n;

@@ -14,9 +14,9 @@ import { DelegatorMap } from '../../core/delegation/delegator-map.ts';
 import { StateTries } from '../../core/tries.ts';
 import { silent } from '../../testing/harness.ts';
 import { holder } from '../../testing/holders.ts';
-import { cachePath } from './cache-file.ts';
+import { cachePath, TRAILER_BYTES } from './cache-file.ts';
 import { CacheWriter, URGENT_LEAVES } from './cache-writer.ts';
-import { MIN_CACHED_LEAVES, readCachedTrie } from './read-cache.ts';
+import { MIN_CACHED_LEAVES, readCachedTrie, resumeFromCache } from './read-cache.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -26,16 +26,19 @@ async function startChain(t: TestContext) {
   const memory = new TrieKernel();
   const tables = { account: new BalanceTable(), delegator: new DelegatorMap() };
   const stored = new BalanceTable();
-  const tip = { tries: StateTries.empty(memory) };
+  const tip = { tries: StateTries.empty(memory), header: { height: 1n } };
+  const blocks: Uint8Array[] = [];
   const commit = (length: number, amount: bigint, first = 0): void => {
     const list = packBalances(Array.from({ length }, (_, index) => ({ address: holder(first + index), amount })));
     for (const table of [tables.account, stored]) table.apply(list, 1n);
+    blocks.push(list);
+    tip.header = { height: BigInt(blocks.length) };
     tip.tries = tip.tries.advance({ account: new BalanceEntries(list) });
   };
   commit(MIN_CACHED_LEAVES, 1n);
   const writer = new CacheWriter(options);
   t.after(() => writer.stop());
-  await writer.follow({ tables, tip });
+  await writer.follow({ tables, tip }, []);
   return {
     commit,
     directory: options.directory,
@@ -47,9 +50,19 @@ async function startChain(t: TestContext) {
     },
     /** How many leaves a start would hash, or null if it would not use the file. */
     async hashedAtStart(): Promise<number | null> {
-      const header = { stateTreeHashes: tip.tries.treeHashes };
-      const trie = await readCachedTrie(options, { tree: 'account', table: stored, header, memory });
+      const header = { ...tip.header, stateTreeHashes: tip.tries.treeHashes };
+      const wanted = { tree: 'account', header, memory } as const;
+      const trie = await readCachedTrie(options, { ...wanted, table: stored });
       trie?.release();
+      const resumed = await resumeFromCache(options, wanted, {
+        createTable: async () => new BalanceTable(),
+        async loadLater(table, after) {
+          for (const list of blocks.slice(Number(after))) table.apply(list, 1n);
+        },
+      });
+      resumed?.trie.release();
+      assert.equal(resumed?.table.changed.size, trie ? stored.changed.size : undefined, 'both ways hash the same');
+      assert.equal(resumed?.table.total, trie ? stored.total : undefined);
       assert.equal(tip.tries.othersBytes, 0, 'no node is left behind');
       return trie && stored.changed.size;
     },
@@ -95,7 +108,8 @@ test('a damaged, cut, mixed or foreign file is not used', async (t) => {
   await other.checkAfter(HOUR_MS);
   const [good, foreign] = [fs.readFileSync(chain.path), fs.readFileSync(other.path)];
   const files: Uint8Array[] = [foreign, Buffer.alloc(good.length)];
-  for (const at of [0, 4, 7, 40, 400_010, 900_000, good.length - 20, good.length - 1]) {
+  const imageEnd = good.length - TRAILER_BYTES;
+  for (const at of [0, 4, 7, 40, 400_010, 900_000, imageEnd - 20, imageEnd - 1]) {
     files.push(good.with(at, good[at]! ^ 1), good.subarray(0, at));
   }
   files.push(

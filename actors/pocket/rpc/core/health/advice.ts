@@ -29,6 +29,10 @@ export const ADVICE: Readonly<Record<string, Fix>> = {
   ...HALT_CAUSES,
   'database: 53100': DISK_FULL,
   'database: DISK_FULL': DISK_FULL,
+  'database: CHAIN_MISSING': fix(
+    'wait until this new node has restored a snapshot or written genesis',
+    'the-node-is-behind',
+  ),
   'database: *': DATABASE_DOWN,
   'persistence: 53100': DISK_FULL,
   'persistence: DISK_FULL': DISK_FULL,
