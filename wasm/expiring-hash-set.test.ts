@@ -24,7 +24,10 @@ test('it agrees with a map while hashes are added, expire and are added again', 
         set.add(numbered(first, count), height + lasts);
         for (let key = first; key < first + count; key++) model[key] = Math.max(model[key]!, height + lasts);
         const at = height + ahead;
-        for (const [key, last] of model.entries()) assert.equal(set.has(all, 32 * key, at), last >= at);
+        assert.deepEqual(
+          set.findAll(all, at),
+          [...model.keys()].filter((key) => model[key]! >= at),
+        );
       }
     }),
     { numRuns: 40 },
@@ -35,8 +38,8 @@ test('every bit of a hash counts', () => {
   const set = new ExpiringHashSet(1);
   const member = new Uint8Array(32);
   set.add(member, 1);
-  assert.equal(set.has(member, 0, 0), true);
-  for (let bit = 0; bit < 256; bit++) assert.equal(set.has(member.with(bit >> 3, 1 << (bit & 7)), 0, 0), false);
+  assert.deepEqual(set.findAll(member, 0), [0]);
+  for (let bit = 0; bit < 256; bit++) assert.deepEqual(set.findAll(member.with(bit >> 3, 1 << (bit & 7)), 0), []);
 });
 
 test('its memory grows in small steps, is bounded under steady load, and is freed afterwards', () => {

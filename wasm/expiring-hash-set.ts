@@ -13,6 +13,8 @@ const KEPT_LOAD = { least: 0.3, most: 0.78 };
 /** The load of a new array. It varies between shards, so that they do not all grow in the same block. */
 const NEW_LOAD = { least: 0.55, most: 0.7 };
 const MIN_SLOTS = 8;
+/** A cache line. */
+const LINE_WORDS = 16;
 
 /** Four secret words for each position and value of a byte. */
 const TABLES = new Int32Array(HASH_BYTES * 256 * SLOT_WORDS);
@@ -21,6 +23,13 @@ for (let at = 0; at < TABLES.length; at += 2 ** 14) crypto.getRandomValues(TABLE
 
 /** The slot that is being looked up or added. */
 const wanted = new Int32Array(SLOT_WORDS);
+/** The hashes of a group are located together, so that their cache misses overlap. */
+const GROUP_HASHES = 64;
+/** For each hash of the group: the first word of its fingerprint, and its shard. */
+const firstWords = new Int32Array(GROUP_HASHES);
+const shardNumbers = new Int32Array(GROUP_HASHES);
+/** Takes what is read ahead, so that the compiler cannot drop those reads. */
+const prefetched = new Int32Array(GROUP_HASHES);
 /** The unexpired slots of the shard that is being rebuilt. */
 let survivors = new Int32Array();
 
@@ -55,16 +64,21 @@ export class ExpiringHashSet {
     const expected = Math.ceil(hashes.length / HASH_BYTES / this.#shards.length);
     wanted[LAST_HEIGHT] = Math.min(lastHeight, MAX_HEIGHT);
     for (let offset = 0; offset < hashes.length; offset += HASH_BYTES) {
-      const shard = this.#locate(hashes, offset);
+      const shard = this.#locateNext(hashes, offset);
       completeFingerprint(hashes, offset);
       if (shard.isFull) shard.rebuild(this.#height, expected);
       shard.insert(wanted, 0, this.#height);
     }
   }
 
-  /** True if the hash at `offset` has a last height of at least `height`, which is not below that of `advance`. */
-  has(hashes: Uint8Array, offset: number, height: number): boolean {
-    return this.#locate(hashes, offset).has(hashes, offset, Math.min(height, MAX_HEIGHT));
+  /** The indexes of the concatenated hashes with a last height of at least `height`, which is not below that of `advance`. */
+  findAll(hashes: Uint8Array, height: number): number[] {
+    const found: number[] = [];
+    const least = Math.min(height, MAX_HEIGHT);
+    for (let offset = 0; offset < hashes.length; offset += HASH_BYTES) {
+      if (this.#locateNext(hashes, offset).has(hashes, offset, least)) found.push(offset / HASH_BYTES);
+    }
+    return found;
   }
 
   /** Lets hashes expire whose last height is lower. Each height cleans one shard, which frees memory after a peak. */
@@ -73,17 +87,30 @@ export class ExpiringHashSet {
     this.#shards[height % this.#shards.length]!.rebuild(this.#height, 0);
   }
 
-  /** Writes the first word of the fingerprint to `wanted`. */
-  #locate(hashes: Uint8Array, offset: number): Shard {
-    let first = 0;
-    let shard = 0;
-    for (let position = 0; position < PREFIX_BYTES; position++) {
-      const at = (position * 256 + hashes[offset + position]!) * SLOT_WORDS;
-      first ^= TABLES[at]!;
-      shard ^= TABLES[at + 3]!;
+  /** Writes the first word of the fingerprint to `wanted`. Call it for each hash of the list in turn. */
+  #locateNext(hashes: Uint8Array, offset: number): Shard {
+    const member = (offset / HASH_BYTES) & (GROUP_HASHES - 1);
+    if (member === 0) this.#locateGroup(hashes, offset);
+    wanted[0] = firstWords[member]!;
+    return this.#shards[shardNumbers[member]!]!;
+  }
+
+  #locateGroup(hashes: Uint8Array, start: number): void {
+    const count = Math.min(GROUP_HASHES, (hashes.length - start) / HASH_BYTES) | 0;
+    for (let member = 0; member < count; member++) {
+      let first = 0;
+      let shard = 0;
+      for (let position = 0; position < PREFIX_BYTES; position++) {
+        const at = (position * 256 + hashes[start + member * HASH_BYTES + position]!) * SLOT_WORDS;
+        first ^= TABLES[at]!;
+        shard ^= TABLES[at + 3]!;
+      }
+      firstWords[member] = first;
+      shardNumbers[member] = shard & (this.#shards.length - 1);
     }
-    wanted[0] = first;
-    return this.#shards[shard & (this.#shards.length - 1)]!;
+    for (let member = 0; member < count; member++) {
+      prefetched[member] = this.#shards[shardNumbers[member]!]!.prefetch(firstWords[member]!);
+    }
   }
 }
 
@@ -117,6 +144,13 @@ class Shard {
 
   get isFull(): boolean {
     return (this.#used + 1) * SLOT_WORDS > MAX_LOAD * this.#slots.length;
+  }
+
+  /** Reads the two cache lines in which most probes for this word end. */
+  prefetch(first: number): number {
+    const slots = this.#slots;
+    const at = homeSlot(slots, first);
+    return slots[at]! ^ slots[Math.min(at + LINE_WORDS, slots.length - 1)]!;
   }
 
   /** The hash must have been located last. */

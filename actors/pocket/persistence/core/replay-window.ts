@@ -72,9 +72,9 @@ export class ReplayWindow {
     this.#byLastHeight.set(lastHeight, expiring);
   }
 
-  /** True if the key at `index` is here and has not expired in the state at `height`, which may be above the tip. */
-  has(keys: HashList, index: number, height: number): boolean {
-    return this.#keys.has(keys, index * HASH_BYTES, height);
+  /** The indexes of the keys that are here and have not expired in the state at `height`, which may be above the tip. */
+  findAll(keys: HashList, height: number): number[] {
+    return this.#keys.findAll(keys, height);
   }
 
   /** @param staged the groups of the block's ancestors that are not committed yet */
