@@ -39,8 +39,9 @@ export class RowCheck<Table extends LeafTable> {
   /** Also gives each account the height of its last change, which the cache lacks. */
   addBalances(this: RowCheck<BalanceTable>, rows: DatedBalances): void {
     const view = viewOf(rows);
-    for (let at = 0; at < rows.length; at += DATED_BYTES) {
-      const entry = this.#table.addresses.find(rows, at);
+    const entries = this.#table.addresses.findRows(rows, DATED_BYTES);
+    for (let row = 0, at = 0; row < entries.length; row++, at += DATED_BYTES) {
+      const entry = entries[row]!;
       if (this.#compare(entry, view, at + ADDRESS_BYTES, AMOUNT_BYTES)) {
         this.#table.setDate(entry, view, at + BALANCE_BYTES);
       }
