@@ -57,7 +57,7 @@ test('without deletions entries count up from 0, also after `clear`', () => {
   }
 });
 
-test('rows are found and deleted as if one by one, also if they repeat', async () => {
+test('rows are found as if one by one, also if they repeat', async () => {
   const ROW_BYTES = 35;
   const rowsOf = (numbers: number[]): Uint8Array => {
     const rows = new Uint8Array(numbers.length * ROW_BYTES);
@@ -66,18 +66,13 @@ test('rows are found and deleted as if one by one, also if they repeat', async (
   };
   const list = fc.array(fc.nat(200), { maxLength: 200, size: 'max' });
   const property = fc.property(fc.boolean(), list, list, (hasDigests, added, wanted) => {
-    const create = (): KeyTable => (hasDigests ? KeyTable.ofDigests() : new KeyTable(KEY_BYTES));
-    const [table, model, rows] = [create(), create(), rowsOf(wanted)];
-    for (const one of [table, model]) one.addRows(rowsOf(added), ROW_BYTES);
+    const table = hasDigests ? KeyTable.ofDigests() : new KeyTable(KEY_BYTES);
+    const rows = rowsOf(wanted);
+    table.addRows(rowsOf(added), ROW_BYTES);
     assert.deepEqual(
       [...table.findRows(rows, ROW_BYTES)],
-      wanted.map((_, row) => model.find(rows, row * ROW_BYTES)),
+      wanted.map((_, row) => table.find(rows, row * ROW_BYTES)),
     );
-    assert.deepEqual(
-      [...table.deleteRows(rows, ROW_BYTES)],
-      wanted.map((_, row) => model.delete(rows, row * ROW_BYTES)),
-    );
-    assert.equal(table.size, model.size);
   });
   await fc.assert(property, { numRuns: 50 });
 });

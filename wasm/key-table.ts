@@ -9,11 +9,15 @@ const SLOT_WORDS = 2;
 /** Linear probing slows down sharply above this load. */
 const MAX_LOAD = 0.75;
 const DIGEST_BYTES = 32;
-/** 2^32 divided by the golden ratio. */
-const MULTIPLIER = 0x9e3779b1;
+/** Finding k digests that share these 96 bits takes at least 2^(96 (k - 1) / k) attempts: 2^48 for two, 2^72 for four. */
+const HASHED_DIGEST_WORDS = 3;
 const PREFETCHED_KEYS = 64;
 /** Takes what is read ahead, so that the compiler cannot drop those reads. */
 const prefetched = new Int32Array(PREFETCHED_KEYS);
+const SEED_WORDS = 2;
+/** Random words for the next tables. Each is used once. */
+const seedWords = new Int32Array(128 * SEED_WORDS);
+let usedSeedWords = seedWords.length;
 
 /**
  * A hash table of fixed-size byte keys that allocates no object per key. It gives each key an entry number below
@@ -30,7 +34,7 @@ const prefetched = new Int32Array(PREFETCHED_KEYS);
 export class KeyTable {
   readonly keyBytes: number;
   readonly #keyWords: number;
-  #hasDigests = false;
+  #hashedWords: number;
   readonly #seed: Int32Array;
   #buffer: Uint8Array = new Uint8Array();
   #bufferView = viewOf(this.#buffer);
@@ -54,6 +58,7 @@ export class KeyTable {
     if (keyBytes <= 0 || keyBytes % 4 !== 0) throw new RangeError(`a key of ${keyBytes} bytes is not whole words`);
     this.keyBytes = keyBytes;
     this.#keyWords = keyBytes / 4;
+    this.#hashedWords = this.#keyWords;
     this.#seed = seed;
     this.#single = new Uint8Array(keyBytes);
     this.#singleView = viewOf(this.#single);
@@ -65,13 +70,13 @@ export class KeyTable {
 
   /**
    * A table for SHA3-256 or SHA-256 digests that this node has computed itself, so that nobody can choose their bytes.
-   * They are random already, so it only mixes their first 12 bytes with the seed. It still compares all.
+   * It hashes only their first 12 bytes, and still compares all.
    *
    * Do not use it for hashes that a peer or a client merely names.
    */
   static ofDigests(capacity?: number): KeyTable {
     const table = new KeyTable(DIGEST_BYTES, capacity);
-    table.#hasDigests = true;
+    table.#hashedWords = HASHED_DIGEST_WORDS;
     return table;
   }
 
@@ -116,17 +121,6 @@ export class KeyTable {
     for (let row = 0; row < entries.length; row++) {
       if (row % PREFETCHED_KEYS === 0) this.#prefetch(entries, row);
       entries[row] = this.#slots[this.#probe(view, row * rowBytes, entries[row]!) + 1]! - 1;
-    }
-    return entries;
-  }
-
-  /** Like `addRows`, for `delete`. */
-  deleteRows(rows: Uint8Array, rowBytes: number): Int32Array {
-    const view = viewOf(rows);
-    const entries = this.#hashRows(view, rowBytes);
-    for (let row = 0; row < entries.length; row++) {
-      if (row % PREFETCHED_KEYS === 0) this.#prefetch(entries, row);
-      entries[row] = this.#delete(view, row * rowBytes, entries[row]!);
     }
     return entries;
   }
@@ -178,15 +172,12 @@ export class KeyTable {
 
   /** Deletes the key at `offset`. Returns the entry that it had, or `ABSENT`. */
   delete(bytes: Uint8Array, offset = 0): number {
-    if (this.#size === 0) return ABSENT;
-    const view = this.#sourceOf(bytes);
-    return this.#delete(view, offset, this.#hash(view, offset));
+    return this.#size === 0 ? ABSENT : this.#delete(this.#sourceOf(bytes), offset);
   }
 
   /** Deletes the key of an entry that is in use. */
   deleteEntry(entry: number): void {
-    const offset = entry * this.keyBytes;
-    this.#delete(this.#keysView, offset, this.#hash(this.#keysView, offset));
+    this.#delete(this.#keysView, entry * this.keyBytes);
   }
 
   /** Writes the key of an entry that is in use to `target` at `offset`. */
@@ -226,21 +217,9 @@ export class KeyTable {
     return this.#bufferView;
   }
 
-  #hash(view: DataView, offset: number): number {
-    return this.#hasDigests ? this.#mixDigest(view, offset) : this.#sipHash(view, offset);
-  }
-
-  /** Without the seed, a set of digests that collide needs nearly all of these 96 bits to be chosen. */
-  #mixDigest(view: DataView, offset: number): number {
-    let hash = Math.imul(view.getInt32(offset, true) ^ this.#seed[0]!, this.#seed[1]! | 1);
-    hash = Math.imul(hash ^ (hash >>> 15) ^ view.getInt32(offset + 4, true), MULTIPLIER);
-    hash = Math.imul(hash ^ (hash >>> 15) ^ view.getInt32(offset + 8, true), MULTIPLIER);
-    return hash ^ (hash >>> 15);
-  }
-
   /** HalfSipHash-1-3 of a key: one round per word, one for the length, and three to finish. */
-  #sipHash(view: DataView, offset: number): number {
-    const words = this.#keyWords;
+  #hash(view: DataView, offset: number): number {
+    const words = this.#hashedWords;
     let v0 = this.#seed[0]!;
     let v1 = this.#seed[1]!;
     let v2 = v0 ^ 0x6c796765;
@@ -287,10 +266,10 @@ export class KeyTable {
   }
 
   /** Later keys of the same run move back into the gap, so that deletions leave no tombstones. */
-  #delete(view: DataView, offset: number, hash: number): number {
+  #delete(view: DataView, offset: number): number {
     const slots = this.#slots;
     const mask = slots.length - SLOT_WORDS;
-    let gap = this.#probe(view, offset, hash);
+    let gap = this.#probe(view, offset, this.#hash(view, offset));
     const entry = slots[gap + 1]! - 1;
     if (entry === ABSENT) return ABSENT;
     for (let slot = (gap + SLOT_WORDS) & mask; slots[slot + 1] !== 0; slot = (slot + SLOT_WORDS) & mask) {
@@ -351,6 +330,12 @@ export function fitted<T extends Column>(array: T, length: number): T {
   return longer;
 }
 
+/** Each block creates several tables, and a call to the generator costs more than a small table. */
 function randomSeed(): Int32Array {
-  return crypto.getRandomValues(new Int32Array(2));
+  if (usedSeedWords === seedWords.length) {
+    crypto.getRandomValues(seedWords);
+    usedSeedWords = 0;
+  }
+  usedSeedWords += SEED_WORDS;
+  return seedWords.slice(usedSeedWords - SEED_WORDS, usedSeedWords);
 }

@@ -128,11 +128,11 @@ export function nonceStart(bytes: Uint8Array, start: number): number {
   return start + 4 + (bytes[start + 1] ?? 0);
 }
 
-/** The first 24 bits of a plain transfer's signature. For anything else, it is an arbitrary number of 24 bits. */
+/** The first 16 bits of a plain transfer's signature. For anything else, it is an arbitrary number of 16 bits. */
 export function signatureTag(bytes: Uint8Array, start: number): number {
   const nonce = nonceStart(bytes, start);
   const signature = nonce + (bytes[nonce - 1] ?? 0) + SIGNATURE_AT;
-  return (bytes[signature] ?? 0) | ((bytes[signature + 1] ?? 0) << 8) | ((bytes[signature + 2] ?? 0) << 16);
+  return (bytes[signature] ?? 0) | ((bytes[signature + 1] ?? 0) << 8);
 }
 
 function hasHead(bytes: Uint8Array, at: number, tag: number, length: number): boolean {

@@ -1,9 +1,10 @@
 import { persistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
-import { type HashList, hashAt } from '#chain/encoding/hash-list.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { HASH_BYTES } from '#chain/encoding/sizes.ts';
 import type { Params } from '#chain/governance/protocol-state.ts';
-import { AMOUNT_BYTES } from '#chain/state/balance-list.ts';
+import { AMOUNT_BYTES, BALANCE_BYTES } from '#chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '#chain/transactions/receipts.ts';
 import { STEP_WEIGHT } from '#chain/transactions/weight.ts';
 import type { Context } from '#runtime/actor/actor.ts';
@@ -119,14 +120,17 @@ export class PendingTransactions {
     const missed = event.height > this.#height + 1n;
     const { replayKeys, balances } = event;
     const before = this.#rules;
-    this.mempool.removeCommitted(replayKeys);
+    for (let index = 0; index < replayKeys.length / HASH_BYTES; index++)
+      this.mempool.removeCommitted(replayKeys, index);
     this.gossip.committed(event.hashes);
     const staged = this.#staged.get(toHex(event.blockHash));
     if (staged !== undefined) this.#left('superseded', this.mempool.dropFilled(staged.slots));
     this.#isCatchingUp = event.isCatchingUp;
     this.#countBlock(replayKeys.length === 0 ? 'empty' : staged?.isFull ? 'full' : 'has_room');
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params), event.stateBytes);
-    this.mempool.setBalances(balances);
+    const amounts = viewOf(balances);
+    for (let at = 0; at < balances.length; at += BALANCE_BYTES)
+      this.mempool.setBalance(balances, at, amounts, at + ADDRESS_BYTES);
     this.#dropUnpayable();
     this.#left('unfunded', this.mempool.dropUnfunded());
     // A vote that was in the future when it was admitted may have turned out to be true.
@@ -248,7 +252,7 @@ export class PendingTransactions {
 
   #compare(batch: TransactionBatch, tip: TipView): void {
     const { mempool } = this;
-    for (const index of tip.replayed) mempool.removeCommitted(hashAt(batch.replayKeys, index));
+    for (const index of tip.replayed) mempool.removeCommitted(batch.replayKeys, index);
     const superseded = batch.others.filter((index) => isSuperseded(batch.decode(index), tip, this.#rules.version));
     this.#drop('superseded', batch, superseded);
     const amounts = viewOf(tip.balances);

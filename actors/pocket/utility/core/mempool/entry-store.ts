@@ -75,11 +75,6 @@ export class EntryStore {
     return this.#oldest;
   }
 
-  /** False for ABSENT, and for an entry that was removed and not reused. */
-  has(entry: Entry): boolean {
-    return entry !== ABSENT && this.#batches[entry] !== null;
-  }
-
   /** The entry that arrived next, or ABSENT. */
   after(entry: Entry): Entry {
     return this.#newer[entry]!;
@@ -100,11 +95,6 @@ export class EntryStore {
   /** The entry with the replay key at this index of the list, or ABSENT. */
   find(replayKeys: HashList, index: number): Entry {
     return this.#keys.find(replayKeys, index * HASH_BYTES);
-  }
-
-  /** Like `find`, for the whole list. */
-  findAll(replayKeys: HashList): Int32Array {
-    return this.#keys.findRows(replayKeys, HASH_BYTES);
   }
 
   /** Like `find`, but only if it also has the same signature. */

@@ -52,7 +52,7 @@ test('the governance of owners enters a full mempool and goes first, but only 8 
     proposed.slice(9).map(({ sender }) => sender),
     [FLOODER.hex, CROWD[0]!.hex],
   );
-  mempool.real.removeCommitted(proposed[0]!.replayKey);
+  mempool.real.removeCommitted(proposed[0]!.replayKey, 0);
   submit(signed(changeBy(OWNER), OWNER));
 });
 

@@ -63,7 +63,7 @@ test('overlapping batches of repeated, rival, damaged and unaffordable transacti
       }
       if (real.hasSlotted) seen.add('evidence');
       real.checkInvariants();
-      for (const { replayKey } of committed) real.removeCommitted(replayKey);
+      for (const { replayKey } of committed) real.removeCommitted(replayKey, 0);
       real.dropFilled(slotsFilledBy(committed));
       real.expire(height);
       for (const entry of real.page(0, 1)) real.setCost(entry, 2n * balance);

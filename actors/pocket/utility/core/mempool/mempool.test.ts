@@ -129,8 +129,8 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           list.push({ one, cost });
         } else if (step.do === 'commit') {
           const gone = list[step.pick];
-          mempool.real.removeCommitted(new Uint8Array(32));
-          if (gone) mempool.real.removeCommitted(gone.one.replayKey);
+          mempool.real.removeCommitted(new Uint8Array(32), 0);
+          if (gone) mempool.real.removeCommitted(gone.one.replayKey, 0);
           list = list.filter((entry) => entry !== gone);
         } else if (step.do === 'height') {
           next += 1n;
@@ -189,7 +189,7 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
   assert.deepEqual(mempool.candidates(noClaims), [claims[2], payment], 'proofs have their own limit');
   mempool.dropUnpayable(keys[0]!.hex, 0n, () => 0n);
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[1]], 'an unfunded claim uses no quota');
-  for (const { replayKey } of [claims[0]!, payment]) mempool.real.removeCommitted(replayKey);
+  for (const { replayKey } of [claims[0]!, payment]) mempool.real.removeCommitted(replayKey, 0);
   mempool.checkRoom(claim(0, 'Claim', '2'));
   mempool.checkRoom(tx(1, 0));
   mempool.real.checkInvariants();
@@ -226,7 +226,7 @@ test('transactions keep their bytes and order while the store grows and is compa
     const added = all.filter((one) => !pending.includes(one));
     for (const one of added) mempool.add(one, 1n, 1_000n, true);
     pending = [...pending, ...added];
-    for (const { replayKey } of pending.filter((_, i) => i % round !== 0)) mempool.real.removeCommitted(replayKey);
+    for (const { replayKey } of pending.filter((_, i) => i % round !== 0)) mempool.real.removeCommitted(replayKey, 0);
     pending = pending.filter((_, i) => i % round === 0);
     assert.deepEqual(mempool.real.journaled(), joinByteList(pending.map(({ bytes }) => bytes)));
     assert.equal(mempool.real.journaledCount, pending.length);

@@ -4,7 +4,7 @@ import { min } from '#chain/encoding/bigint.ts';
 import type { ByteList } from '#chain/encoding/byte-list.ts';
 import type { HashList } from '#chain/encoding/hash-list.ts';
 import { toHex } from '#chain/encoding/hex.ts';
-import { AMOUNT_BYTES, amountAt, BALANCE_BYTES, type BalanceList, setAmount } from '#chain/state/balance-list.ts';
+import { AMOUNT_BYTES, amountAt, setAmount } from '#chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '#chain/transactions/receipts.ts';
 import { CodedError, invariant } from '#runtime/errors.ts';
 import { ABSENT, fitted } from '#wasm/key-table.ts';
@@ -247,13 +247,12 @@ export class Mempool {
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
   }
 
-  /** Removes committed transactions, even if the block has them with different signatures. */
-  removeCommitted(replayKeys: HashList): void {
-    for (const entry of this.#store.findAll(replayKeys)) {
-      if (!this.#store.has(entry)) continue;
-      this.offers.onCommitted(entry);
-      this.#remove(entry);
-    }
+  /** Removes a committed transaction, even if the block has it with a different signature. */
+  removeCommitted(replayKeys: HashList, index: number): void {
+    const entry = this.#store.find(replayKeys, index);
+    if (entry === ABSENT) return;
+    this.offers.onCommitted(entry);
+    this.#remove(entry);
   }
 
   drop(entries: readonly Entry[]): Dropped {
@@ -290,19 +289,7 @@ export class Mempool {
 
   /** Records the committed balance of the pending sender at `offset`, if any. Call `dropUnpayable` next. */
   setBalance(addresses: Uint8Array, offset: number, amounts: DataView, amountOffset: number): void {
-    this.#setBalanceOf(this.#senders.find(addresses, offset), amounts, amountOffset);
-  }
-
-  /** Like `setBalance`, for all that a block has changed. */
-  setBalances(balances: BalanceList): void {
-    const senders = this.#senders.findRows(balances, BALANCE_BYTES);
-    const amounts = viewOf(balances);
-    for (let row = 0; row < senders.length; row++) {
-      this.#setBalanceOf(senders[row]!, amounts, row * BALANCE_BYTES + ADDRESS_BYTES);
-    }
-  }
-
-  #setBalanceOf(sender: Sender, amounts: DataView, amountOffset: number): void {
+    const sender = this.#senders.find(addresses, offset);
     if (sender === ABSENT) return;
     this.#senders.setBalance(sender, amountAt(amounts, amountOffset));
     if (this.#senders.isShort(sender)) this.#short.add(sender);

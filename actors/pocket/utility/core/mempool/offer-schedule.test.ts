@@ -37,7 +37,7 @@ test('a slow backlog of IBC transactions holds back only its own repeats', () =>
   const backlog = [0, 1, 2, 3].map(ibc);
   const { real, blocks } = mempoolOf([...backlog, transfer(0)]);
   for (const { replayKey } of backlog.slice(0, 3)) {
-    real.removeCommitted(replayKey);
+    real.removeCommitted(replayKey, 0);
     blocks(1, 'has_room');
   }
   assert.deepEqual(real.dueForOffer(), [4]);

@@ -24,11 +24,6 @@ export class Senders {
     return this.#addresses.find(addresses, offset);
   }
 
-  /** Like `find`, for the address at the start of each row. */
-  findRows(rows: Uint8Array, rowBytes: number): Int32Array {
-    return this.#addresses.findRows(rows, rowBytes);
-  }
-
   weightOf(sender: Sender): number {
     return sender === ABSENT ? 0 : this.#weights[sender]!;
   }

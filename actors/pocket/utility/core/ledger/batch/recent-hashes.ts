@@ -6,9 +6,6 @@ const BITS = 15;
 /** More than three of the largest blocks, in 1.5 MB. */
 export const KEPT_HASHES = 2 ** BITS;
 const HASHED_WORDS = 3;
-const PREFETCHED_HASHES = 64;
-/** Takes what is read ahead, so that the compiler cannot drop those reads. */
-const prefetched = new Float64Array(PREFETCHED_HASHES);
 
 /**
  * The last KEPT_HASHES digests, which this node has computed itself. They are numbered from 1 and written to a ring.
@@ -25,28 +22,8 @@ export class RecentHashes {
   #list: HashList = new Uint8Array();
   #view = viewOf(this.#list);
 
-  /** Those of these indexes whose hashes are not here. */
-  findUnknown(list: HashList, indexes: readonly number[]): number[] {
+  has(list: HashList, index: number): boolean {
     const view = this.#viewOf(list);
-    const unknown: number[] = [];
-    for (let at = 0; at < indexes.length; at++) {
-      if (at % PREFETCHED_HASHES === 0) this.#prefetch(view, indexes, at);
-      if (!this.#has(view, indexes[at]!)) unknown.push(indexes[at]!);
-    }
-    return unknown;
-  }
-
-  /** Reads the newest hash of some buckets, so that their cache misses overlap. */
-  #prefetch(view: DataView, indexes: readonly number[], first: number): void {
-    const count = Math.min(PREFETCHED_HASHES, indexes.length - first);
-    for (let at = 0; at < count; at++) prefetched[at] = this.#newest[this.#bucketOf(view, indexes[first + at]!)]!;
-    for (let at = 0; at < count; at++) {
-      const slot = prefetched[at]! & (KEPT_HASHES - 1);
-      prefetched[at] = this.#previous[slot]! + this.#ring.getUint8(slot * HASH_BYTES);
-    }
-  }
-
-  #has(view: DataView, index: number): boolean {
     const overwritten = Math.max(0, this.#count - KEPT_HASHES);
     for (let number = this.#newest[this.#bucketOf(view, index)]!; number > overwritten;) {
       const slot = number & (KEPT_HASHES - 1);

@@ -11,9 +11,8 @@ export const MAX_KEPT_BYTES = 8 * 1024 * 1024;
 const MIN_ROW_BYTES = 200;
 /** The objects of a smaller batch would take more memory than its rows. */
 const MIN_NEW_TRANSFERS = 8;
-/** The low bits of a signature's tag select its place. Batch numbers wrap around here too, far above those that are kept. */
-const PLACE_BITS = 16;
-const PLACES = 2 ** PLACE_BITS;
+/** The number of signature tags. Batch numbers wrap around at it too, which is far more than are kept. */
+const TAGS = 2 ** 16;
 
 interface Kept extends BatchRows {
   readonly weight: number;
@@ -30,10 +29,8 @@ interface Kept extends BatchRows {
 export class RecentTransfers {
   /** By batch number, oldest first. */
   readonly #batches = new Map<number, Kept>();
-  /** For each place, the batch number and the row of the last transfer that had it. */
-  readonly #places = new Uint16Array(2 * PLACES);
-  /** The rest of that transfer's tag. It saves new transfers a comparison with bytes that are not in the CPU's cache. */
-  readonly #tagRests = new Uint8Array(PLACES);
+  /** For each tag, the batch number and the row of the last transfer that had it. */
+  readonly #places = new Uint16Array(2 * TAGS);
   #number = 0;
   #weight = 0;
   #blocks = 0;
@@ -46,16 +43,14 @@ export class RecentTransfers {
     const { bytes, starts } = transactions;
     const weight = Math.max(bytes.length, starts.length * MIN_ROW_BYTES);
     if (newTransfers < MIN_NEW_TRANSFERS || weight > MAX_KEPT_BYTES) return;
-    this.#number = (this.#number + 1) % PLACES;
+    this.#number = (this.#number + 1) % TAGS;
     this.#batches.set(this.#number, { transactions, columns, weight, untilBlock: this.#blocks + KEPT_BLOCKS });
     this.#weight += weight;
     this.#evict();
     for (let row = 0; row < starts.length; row++) {
-      const tag = signatureTag(bytes, starts[row]!);
-      const place = tag & (PLACES - 1);
-      this.#tagRests[place] = tag >> PLACE_BITS;
-      this.#places[2 * place] = this.#number;
-      this.#places[2 * place + 1] = row;
+      const place = 2 * signatureTag(bytes, starts[row]!);
+      this.#places[place] = this.#number;
+      this.#places[place + 1] = row;
     }
   }
 
@@ -77,12 +72,10 @@ export class RecentTransfers {
 
   /** Returns the number of rows that were copied, from `index` on. */
   #copyRun(transactions: Slices, index: number, columns: TransferColumns): number {
-    const tag = signatureTag(transactions.bytes, transactions.starts[index]!);
-    const place = tag & (PLACES - 1);
-    if (this.#tagRests[place] !== tag >> PLACE_BITS) return 0;
-    const kept = this.#batches.get(this.#places[2 * place]!);
+    const place = 2 * signatureTag(transactions.bytes, transactions.starts[index]!);
+    const kept = this.#batches.get(this.#places[place]!);
     if (kept === undefined) return 0;
-    const first = this.#places[2 * place + 1]!;
+    const first = this.#places[place + 1]!;
     const { signatureFields } = kept.columns;
     const most = Math.min(signatureFields.length - first, transactions.starts.length - index);
     let count = 0;

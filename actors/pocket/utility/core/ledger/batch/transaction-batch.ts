@@ -84,13 +84,6 @@ export class TransactionBatch {
     return this.columns.signatureFields[index] !== 0;
   }
 
-  /** The indexes of the plain transfers. */
-  plain(): number[] {
-    const indexes: number[] = [];
-    for (let index = 0; index < this.count; index++) if (this.isPlain(index)) indexes.push(index);
-    return indexes;
-  }
-
   /** The amount of a plain transfer. */
   amountOf(index: number): bigint {
     return BigInt(this.columns.amounts[index]!);
