@@ -57,7 +57,7 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_TOO_OLD: 'PostgreSQL 14 or newer is required.',
   DATABASE_POOL_MODE: 'The database is behind a connection pooler in transaction or statement mode. Use session mode.',
   DATABASE_DIVERGED:
-    'The last block in the database is not the one the node committed, for example after a failover. The node reloads and syncs.',
+    'The last block in the database is not the one the node committed, for example after a failover, or the stored state differs from the trie cache. The node reloads and syncs.',
   DATABASE_SCHEMA_IN_USE:
     'A migration must drop a table that your own view, function or foreign key uses, or your object has the name of a new view or function. Drop, rewrite or rename it.',
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',

@@ -109,7 +109,7 @@ export class CacheKeeper {
     const message = `The stored state differs from the trie cache (${trees.join(', ')}). The node loads it again without the cache.`;
     log.error({ trees }, message);
     await Promise.allSettled(trees.map((tree) => rm(cachePath(directory, tree), { force: true })));
-    reload(new CodedError('STATE_CORRUPT', message, { trees }));
+    reload(new CodedError('DATABASE_DIVERGED', message, { trees }));
   }
 
   async #buildIndex(signal: AbortSignal): Promise<void> {

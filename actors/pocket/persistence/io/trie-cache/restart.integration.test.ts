@@ -174,7 +174,7 @@ test('a damaged row stops the start, or is found after it and stops the next one
   await flip();
   const actor = await start('joined', directory);
   await until('the actor fails', () => actor.failures.length > 0);
-  assert.ok(hasCode(actor.failures[0], 'STATE_CORRUPT'));
+  assert.ok(hasCode(actor.failures[0], 'DATABASE_DIVERGED'));
   await actor.stop();
   await assert.rejects(start('joined', directory), { code: 'STATE_CORRUPT' });
   await flip();
