@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
+import { MIN_CACHED_LEAVES } from '#actors/pocket/persistence/io/trie-cache/read-cache.ts';
 import { connect, type TestServer, testServer } from '#actors/pocket/persistence/testing/harness.ts';
 import { submitOf } from '#actors/pocket/utility/testing/holders.ts';
 import { broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
@@ -65,6 +67,12 @@ async function measure(schema: string, size: StateSize): Promise<Map<string, num
   const rpc = { database_connections: 1, statement_timeout_ms: 60_000 };
   const network = await TestNetwork.create(temporaryDirectory(), { config: { database, rpc } });
   const costs = new Map<string, number>();
+  /** The background work for a trie cache reads the whole state, which must not count for a route. */
+  const untilCacheLogs = (text: string): Promise<unknown> =>
+    network.until(
+      text,
+      async () => size.delegators < MIN_CACHED_LEAVES || readFileSync(network.node(1).log, 'utf8').includes(text),
+    );
   try {
     enlargeGenesis(network.home(1).genesis, size);
     await network.control('start', 1);
@@ -73,6 +81,7 @@ async function measure(schema: string, size: StateSize): Promise<Map<string, num
     await network.advance(3);
     const backlog = `select from ${schema}.index_tail union all select from ${schema}.address_queue`;
     await network.until('the end of indexing', async () => (await sql.unsafe(backlog)).length === 0);
+    await untilCacheLogs('the delegators are indexed by height');
     for (const [condition, plans] of Object.entries(PLANS)) {
       await sql.unsafe(`alter system set plan_cache_mode = ${plans}`);
       await sql`select pg_reload_conf()`;
@@ -80,6 +89,7 @@ async function measure(schema: string, size: StateSize): Promise<Map<string, num
       if (costs.size > 0) {
         await network.control('stop', 1);
         await network.control('start', 1);
+        await untilCacheLogs('the stored state matches the trie cache');
       }
       const samples = await routeSamples(network.node(1).rpc_url);
       for (const { name, send } of samples) costs.set(`${name}, ${condition}`, await pagesTouchedBy(send));
