@@ -1,50 +1,57 @@
 import { randomInt, randomUUID } from 'node:crypto';
-import { chmodSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { LARGEST_STATE_BYTES } from '#chain/encoding/sizes.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { signTransaction } from '#chain/transactions/transaction.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
 import { nodeConfigSchema } from '#config/schema.ts';
 import { loadAccounts } from '#load/generator/accounts.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import { killActor, waitForRecovery } from '#nodes/kill-actor.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { loadKeysOf } from '#test/support/checks/load.ts';
-import { until } from '#test/support/command.ts';
 import { enlargeGenesis, holderAddress, type StateSize } from '#test/support/networks/large-genesis.ts';
 import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { submit } from '../../cluster/submit.ts';
-import { ROOT } from '../../support/measure.ts';
-import { ownCpuUs, ProcessTable } from '../../support/processes.ts';
+import { STEP_LIMIT_MS } from './cost.ts';
 
-export const STEP_LIMIT_MS = 1_800_000;
-/** After all other blocks of a measurement. */
+/** After the measured blocks and restarts. */
 export const SNAPSHOT_HEIGHT = 150;
-/** Background work has ended when the nodes and databases use less than this for so long. */
-const IDLE_CORES = 0.08;
-const IDLE_MS = 1_000;
 /** One load account in so many delegates, and the others pay. */
 const DELEGATING_EVERY = 10;
 const DELEGATION_UPOKT = 1_000_000n;
+const BLOCK_TRANSFERS = 2_000;
 
-export interface Cost {
-  readonly wall_s: number;
-  /** Of all nodes, databases and commands, until they are idle again. */
-  readonly cpu_s: number;
+/** The validator is node 1. The others are full nodes, which stay empty until a step fills them. */
+export const NODES = { joining: 2, joiningBaseline: 3, restored: 4 } as const;
+
+interface ChainOptions {
+  /** The checkout that the nodes run. */
+  readonly checkout: string;
+  /** The checkout of the node `joiningBaseline`. */
+  readonly baseline?: string | undefined;
+  /** Whether the state file is ordered by address. */
+  readonly isSorted: boolean;
 }
 
-/** A stopped validator with that state, and a full node. The chain makes no empty blocks. */
-export async function withLargeChain<T>(size: StateSize, use: (network: TestNetwork) => Promise<T>): Promise<T> {
-  const directory = temporaryDirectory();
+export interface LargeChain extends AsyncDisposable {
+  readonly network: TestNetwork;
+}
+
+/** A stopped network whose validator has that state. It makes no empty blocks. Disposing of it deletes it. */
+export async function createLargeChain(size: StateSize, options: ChainOptions): Promise<LargeChain> {
+  const { checkout, baseline = checkout, isSorted } = options;
+  await using cleanup = new AsyncDisposableStack();
+  const directory = cleanup.adopt(temporaryDirectory(), (path) => rmSync(path, { recursive: true }));
   // Under root the databases run as another user.
   chmodSync(directory, 0o711);
   const network = await TestNetwork.create(directory, {
-    mode: { script: join(ROOT, 'bin', 'potoroo') },
-    fullNodes: 1,
+    mode: (number) => ({ script: join(number === NODES.joiningBaseline ? baseline : checkout, 'bin', 'potoroo') }),
+    fullNodes: Object.keys(NODES).length,
     genesis: { protocol_version: LATEST_VERSION, params: { max_state_bytes: String(LARGEST_STATE_BYTES) } },
     config: {
       supervision: { stall_timeout_ms: nodeConfigSchema.parse({ version: 1 }).supervision.stall_timeout_ms },
@@ -52,21 +59,23 @@ export async function withLargeChain<T>(size: StateSize, use: (network: TestNetw
       consensus: { snapshot_threshold_blocks: SNAPSHOT_HEIGHT / 2 },
     },
   });
-  try {
-    enlargeGenesis(network.home(1).genesis, size);
-    return await use(network);
-  } finally {
-    await network.stop();
-    rmSync(directory, { recursive: true });
-  }
+  cleanup.use(network);
+  enlargeGenesis(network.home(1).genesis, size, isSorted);
+  const kept = cleanup.move();
+  return { network, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-export async function costOf(work: () => Promise<unknown>): Promise<Cost> {
-  const [before, beganMs] = [childrenCpuSeconds(), performance.now()];
-  await work();
-  const wall_s = (performance.now() - beganMs) / 1_000;
-  await until('the end of background work', isIdle, STEP_LIMIT_MS);
-  return { wall_s, cpu_s: childrenCpuSeconds() - before };
+/** Gives a full node the validator's genesis file and state file. */
+export function copyGenesis(network: TestNetwork, number: number): void {
+  const [from, to] = [network.home(1).genesis, network.home(number).genesis];
+  copyFileSync(from, to);
+  copyFileSync(genesisStatePath(from), genesisStatePath(to));
+}
+
+export async function assertNoRestarts(network: TestNetwork, number: number): Promise<void> {
+  const crashed = (await new AdminClient(network.node(number).home).status()).find(({ restarts }) => restarts > 0);
+  if (crashed) throw new Error(`${crashed.name} of node ${number} was restarted: ${crashed.lastDeath?.message}`);
+  if (network.exits.length > 0) throw new Error(network.output);
 }
 
 /** Crashes an actor of the validator, and waits until all actors run. */
@@ -79,31 +88,57 @@ export async function restartActor(network: TestNetwork, name: string): Promise<
 
 /** In each block, every load account pays a random holder or delegates to the validator. */
 export async function commitBlocks(network: TestNetwork, holders: number, blocks: number): Promise<void> {
-  const { seed, networkId, txWindowBlocks } = loadKeysOf(network.layout);
-  const [payers, client, validator] = [loadAccounts(seed), network.client(1), fromHex(network.node(1).address)];
+  const [payers, validator] = [payersOf(network), fromHex(network.node(1).address)];
   for (let block = 0; block < blocks; block++) {
-    const transactions = payers.map((payer, index) => {
-      const message: Message =
-        index % DELEGATING_EVERY === 0
-          ? { type: 'utility.MessageStakeDelegate', signer: payer.address, validator, amount: DELEGATION_UPOKT }
-          : sendOf(payer, fromHex(holderAddress(randomInt(holders))));
-      const terms = { nonce: randomUUID(), networkId, validUntilHeight: BigInt(txWindowBlocks) };
-      const { bytes, hash } = signTransaction({ message, ...terms }, payer.seed);
-      return { bytes: toHex(bytes), hash: toHex(hash) };
+    const drafts = payers.map((payer, index): Draft => {
+      if (index % DELEGATING_EVERY !== 0) return draftTransfer(payer, holders);
+      const signer = payer.address;
+      return { payer, message: { type: 'utility.MessageStakeDelegate', signer, validator, amount: DELEGATION_UPOKT } };
     });
-    const height = await network.height(1);
-    await submit(client, transactions);
-    await network.reaches(height + 1, [1]);
-    await network.until('an empty mempool', async () => (await network.pending(1)) === 0);
+    await commit(network, drafts);
   }
 }
 
-async function isIdle(): Promise<boolean> {
-  const before = childrenCpuSeconds();
-  await sleep(IDLE_MS);
-  return childrenCpuSeconds() - before < (IDLE_CORES * IDLE_MS) / 1_000;
+/** Commits transfers to random holders in large blocks. Only the first has the memo. */
+export async function commitTransfers(
+  network: TestNetwork,
+  { holders, transfers, memo }: { holders: number; transfers: number; memo: string },
+): Promise<void> {
+  const payers = payersOf(network);
+  for (let first = 0; first < transfers; first += BLOCK_TRANSFERS) {
+    const drafts = Array.from({ length: Math.min(BLOCK_TRANSFERS, transfers - first) }, (_, index) => ({
+      ...draftTransfer(payers[index % payers.length]!, holders),
+      ...(first + index === 0 && { memo }),
+    }));
+    await commit(network, drafts);
+  }
 }
 
-function childrenCpuSeconds(): number {
-  return new ProcessTable().cpuOfTree(process.pid) - ownCpuUs() / 1e6;
+type Payer = ReturnType<typeof loadAccounts>[number];
+
+interface Draft {
+  readonly payer: Payer;
+  readonly message: Message;
+  readonly memo?: string;
+}
+
+function payersOf(network: TestNetwork): readonly Payer[] {
+  return loadAccounts(loadKeysOf(network.layout).seed);
+}
+
+function draftTransfer(payer: Payer, holders: number): Draft {
+  return { payer, message: sendOf(payer, fromHex(holderAddress(randomInt(holders)))) };
+}
+
+async function commit(network: TestNetwork, drafts: readonly Draft[]): Promise<void> {
+  const { networkId, txWindowBlocks } = loadKeysOf(network.layout);
+  const height = await network.height(1);
+  const terms = { networkId, validUntilHeight: BigInt(height + txWindowBlocks) };
+  const transactions = drafts.map(({ payer, ...fields }) => {
+    const { bytes, hash } = signTransaction({ ...fields, ...terms, nonce: randomUUID() }, payer.seed);
+    return { bytes: toHex(bytes), hash: toHex(hash) };
+  });
+  await submit(network.client(1), transactions);
+  await network.reaches(height + 1, [1]);
+  await network.until('an empty mempool', async () => (await network.pending(1)) === 0);
 }

@@ -6,7 +6,8 @@ import { sum } from '../../support/sums.ts';
 import { table } from '../../support/table.ts';
 import { commitBlocks } from './large-chain.ts';
 
-const ROUNDS = 5;
+/** One round of requests follows each. */
+export const ROUTE_BLOCKS = 5;
 const CALLS_PER_ROUND = 4;
 const LISTED = 5;
 
@@ -17,7 +18,7 @@ export type RouteCosts = Readonly<Record<string, number>>;
 export async function measureRoutes(network: TestNetwork, holders: number): Promise<RouteCosts> {
   const { rpc_url, pid } = network.node(1);
   const rounds: RouteCosts[] = [];
-  while (rounds.length < ROUNDS) {
+  while (rounds.length < ROUTE_BLOCKS) {
     await commitBlocks(network, holders, 1);
     const round: Record<string, number> = {};
     for (const sample of await routeSamples(rpc_url)) round[sample.name] = await cpuMs(pid!, sample);

@@ -25,16 +25,21 @@ export function holderAddress(index: number): string {
   return hash('sha1', `holder ${index}`);
 }
 
-/** Adds token holders to a genesis file, in a state file beside it. Equal files stay equal. */
-export function enlargeGenesis(file: string, { accounts, delegators }: StateSize): void {
+/**
+ * Adds token holders to a genesis file, in a state file beside it. Equal files stay equal.
+ * @param isSorted orders the lines by address, as an export does
+ */
+export function enlargeGenesis(file: string, { accounts, delegators }: StateSize, isSorted = false): void {
   const genesis = JSON.parse(readFileSync(file, 'utf8')) as GenesisFile;
   if (delegators > 0) addDelegatedTokens(genesis, BigInt(delegators) * DELEGATION_UPOKT);
   const path = genesisStatePath(file);
   const digest = createHash('sha256');
   const append = (list: string, count: number, entry: (index: number) => object): void => {
+    const lines = Array.from({ length: count }, (_, index) => JSON.stringify([list, entry(index)]));
+    // The address is the first field of an entry.
+    if (isSorted) lines.sort();
     for (let first = 0; first < count; first += LINES_PER_WRITE) {
-      const length = Math.min(LINES_PER_WRITE, count - first);
-      const text = Array.from({ length }, (_, at) => `${JSON.stringify([list, entry(first + at)])}\n`).join('');
+      const text = `${lines.slice(first, first + LINES_PER_WRITE).join('\n')}\n`;
       digest.update(text);
       appendFileSync(path, text);
     }
