@@ -4,29 +4,17 @@ import (
 	"bytes"
 	"context"
 	"encoding/hex"
-	"sync"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/types"
-)
 
-// Both as in Potoroo.
-const (
-	maxBlockTransfers = 10_000
-	recentBlocks      = 4
+	"potoroo/bench/peers/cometbft/validator"
 )
 
 // application connects the ledger and the mempool to ABCI. InsertTx and ReapTxs run concurrently with the other methods.
 type application struct {
-	abci.BaseApplication
-	ledger  *ledger
-	mempool *mempool
-	waiters *waiters
-	pacer   *pacer
-	// Blocks and gossip wait for a transfer, and not for the pacer or a timer.
-	isOnDemand bool
-	// The transactions of the latest blocks, by height.
-	recent sync.Map
+	*validator.Base[*transfer]
+	ledger *ledger
 	// The block that was validated last.
 	blockHash []byte
 	transfers []*transfer
@@ -45,27 +33,16 @@ func (a *application) InitChain(context.Context, *abci.RequestInitChain) (*abci.
 func (a *application) InsertTx(_ context.Context, request *abci.RequestInsertTx) (*abci.ResponseInsertTx, error) {
 	if t, err := decode(request.Tx); err == nil {
 		// Gossip often arrives after its block, and CometBFT would log each refusal.
-		_ = a.mempool.admit(t, false)
+		_ = a.Mempool.Admit(t, false)
 	}
 	return &abci.ResponseInsertTx{}, nil
-}
-
-// ReapTxs returns the next batch of gossip.
-func (a *application) ReapTxs(ctx context.Context, _ *abci.RequestReapTxs) (*abci.ResponseReapTxs, error) {
-	if a.isOnDemand {
-		a.mempool.awaitOutbox(ctx)
-	}
-	return &abci.ResponseReapTxs{Txs: a.mempool.takeOutbox()}, nil
 }
 
 // PrepareProposal takes the oldest transfers, and drops the invalid ones. The mempool needs no other recheck.
 func (a *application) PrepareProposal(
 	_ context.Context, request *abci.RequestPrepareProposal,
 ) (*abci.ResponsePrepareProposal, error) {
-	if a.isOnDemand {
-		a.mempool.awaitTransfer()
-	}
-	candidates, room := a.mempool.oldest(maxBlockTransfers), request.MaxTxBytes
+	candidates, room := a.Candidates(), request.MaxTxBytes
 	verifySignatures(candidates)
 	var chosen [][]byte
 	var invalid []*transfer
@@ -76,7 +53,7 @@ func (a *application) PrepareProposal(
 			chosen = append(chosen, t.bytes)
 		}
 	}
-	a.mempool.remove(invalid)
+	a.Mempool.Remove(invalid)
 	return &abci.ResponsePrepareProposal{Txs: chosen}, nil
 }
 
@@ -96,7 +73,7 @@ func (a *application) validate(blockHash []byte, transactions [][]byte) (err err
 	}
 	transfers := make([]*transfer, len(transactions))
 	for i, transaction := range transactions {
-		if transfers[i], err = a.mempool.findOrDecode(transaction); err != nil {
+		if transfers[i], err = a.findOrDecode(transaction); err != nil {
 			return err
 		}
 	}
@@ -116,9 +93,7 @@ func (a *application) validate(blockHash []byte, transactions [][]byte) (err err
 func (a *application) FinalizeBlock(
 	_ context.Context, request *abci.RequestFinalizeBlock,
 ) (*abci.ResponseFinalizeBlock, error) {
-	if !a.isOnDemand {
-		a.pacer.scheduleNextHeight(len(request.Txs) > 0 || len(a.mempool.oldest(1)) > 0)
-	}
+	a.BeginBlock(request)
 	// A node that syncs, or that was late for the vote, has not seen the proposal.
 	if err := a.validate(request.Hash, request.Txs); err != nil {
 		return nil, err
@@ -126,13 +101,11 @@ func (a *application) FinalizeBlock(
 	a.changes, a.results = newChanges(request.Height, len(a.transfers)), make([]*abci.ExecTxResult, len(a.transfers))
 	for i, t := range a.transfers {
 		if err := a.ledger.execute(a.changes, t); err != nil {
-			a.results[i] = &abci.ExecTxResult{Code: codeRefused, Log: err.Error()}
+			a.results[i] = &abci.ExecTxResult{Code: validator.CodeRefused, Log: err.Error()}
 		} else {
 			a.results[i] = &abci.ExecTxResult{Events: eventsOf(t)}
 		}
 	}
-	a.recent.Store(request.Height, types.ToTxs(request.Txs))
-	a.recent.Delete(request.Height - recentBlocks)
 	return &abci.ResponseFinalizeBlock{TxResults: a.results, AppHash: a.ledger.stage(a.changes)}, nil
 }
 
@@ -148,7 +121,6 @@ func (a *application) Commit(context.Context, *abci.RequestCommit) (*abci.Respon
 	if err := a.ledger.commit(a.changes); err != nil {
 		return nil, err
 	}
-	a.mempool.remove(a.transfers)
-	a.waiters.notify(a.changes.height, a.transfers, a.results)
+	a.EndBlock(a.changes.height, a.transfers, a.results)
 	return &abci.ResponseCommit{}, nil
 }

@@ -28,6 +28,9 @@ type transfer struct {
 	isVerified bool
 }
 
+func (t *transfer) ID() hash      { return t.id }
+func (t *transfer) Bytes() []byte { return t.bytes }
+
 var (
 	errForm      = errors.New("not a transfer")
 	errSignature = errors.New("the signature is not that of the sender")

@@ -1,4 +1,4 @@
-package main
+package validator
 
 import (
 	"encoding/json"
@@ -15,42 +15,36 @@ import (
 // block sync immediately and gets its blocks one by one from consensus.
 const power = 10
 
-// genesis is the part of Potoroo's genesis file that applies to both systems.
-type genesis struct {
+// Genesis is the part of Potoroo's genesis file that applies to all systems.
+type Genesis struct {
 	ChainID         string        `json:"chain_id"`
 	MaxBlockBytes   int64         `json:"max_block_bytes"`
 	IntervalMs      time.Duration `json:"block_interval_ms"`
 	EmptyIntervalMs time.Duration `json:"empty_block_interval_ms"`
 	Accounts        []struct {
-		Address hexBytes
+		Address HexBytes
 		Amount  uint64 `json:",string"`
 	}
+	// How many run on this machine. It follows from the command line.
+	Validators int `json:"-"`
 }
 
-func readGenesis(file string) (*genesis, error) {
-	var g genesis
+func readGenesis(file string) (*Genesis, error) {
+	var g Genesis
 	text, err := os.ReadFile(file)
 	return &g, errors.Join(err, json.Unmarshal(text, &g))
 }
 
 // document leaves out the accounts, because CometBFT would keep copies of them in memory.
-func (g *genesis) document(validators int) (*types.GenesisDoc, error) {
+func (g *Genesis) document() (*types.GenesisDoc, error) {
 	document := types.GenesisDoc{ChainID: g.ChainID, GenesisTime: time.Unix(0, 0).UTC(), InitialHeight: 1,
 		ConsensusParams: types.DefaultConsensusParams()}
 	document.ConsensusParams.Block.MaxBytes = g.MaxBlockBytes
-	for number := 1; number <= validators; number++ {
+	for number := 1; number <= g.Validators; number++ {
 		key := keyOf("validator", number).PubKey()
 		document.Validators = append(document.Validators, types.GenesisValidator{Address: key.Address(), PubKey: key, Power: power})
 	}
 	return &document, document.ValidateAndComplete()
-}
-
-func (g *genesis) balances() *changes {
-	c := newChanges(0, 0)
-	for _, account := range g.Accounts {
-		c.balances[address(account.Address)] = account.Amount
-	}
-	return c
 }
 
 // keyOf derives the same keys in every process, so the processes share no files.

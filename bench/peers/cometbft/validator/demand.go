@@ -1,4 +1,4 @@
-package main
+package validator
 
 import (
 	"context"
@@ -22,7 +22,7 @@ func (s signal) raise() {
 
 // awaitTransfer holds a proposal until there is a transfer for it. That is faster than create_empty_blocks = false, with which
 // an empty block follows each change of the state, and delays the next transfer.
-func (m *mempool) awaitTransfer() {
+func (m *Mempool[T]) awaitTransfer() {
 	limit := time.After(maxHold)
 	for len(m.oldest(1)) == 0 {
 		select {
@@ -34,7 +34,7 @@ func (m *mempool) awaitTransfer() {
 }
 
 // awaitOutbox holds CometBFT's poll for gossip until there is some, so that a transfer leaves at once.
-func (m *mempool) awaitOutbox(ctx context.Context) {
+func (m *Mempool[T]) awaitOutbox(ctx context.Context) {
 	select {
 	case <-m.queued:
 	case <-ctx.Done():

@@ -1,9 +1,8 @@
-package main
+package validator
 
 import (
 	"cmp"
 	"crypto/sha256"
-	"crypto/sha3"
 	"encoding/hex"
 	"encoding/json"
 	"net/http"
@@ -15,15 +14,16 @@ import (
 )
 
 // Potoroo's result codes.
-const codeRefused = 1
+const CodeRefused = 1
 
-var codes = map[error]int{errPending: 35, errCommitted: 95, errFull: 212}
+var codes = map[error]int{ErrPending: 35, ErrCommitted: 95, ErrFull: 212}
 
-type hexBytes []byte
+// HexBytes is hex in JSON.
+type HexBytes []byte
 
-func (b hexBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, b), nil }
+func (b HexBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, b), nil }
 
-func (b *hexBytes) UnmarshalText(text []byte) (err error) {
+func (b *HexBytes) UnmarshalText(text []byte) (err error) {
 	*b, err = hex.AppendDecode(nil, text)
 	return err
 }
@@ -34,7 +34,7 @@ type submission[T any] struct {
 
 type answer struct {
 	Code      int          `json:"code"`
-	Hash      hexBytes     `json:"hash"`
+	Hash      HexBytes     `json:"hash"`
 	Message   string       `json:"message"`
 	Committed *committedTx `json:"committed,omitempty"`
 }
@@ -49,32 +49,32 @@ type committedTx struct {
 
 type block struct {
 	Height    int64      `json:"height"`
-	Hash      hexBytes   `json:"block_hash"`
-	StateHash hexBytes   `json:"state_hash"`
+	Hash      HexBytes   `json:"block_hash"`
+	StateHash HexBytes   `json:"state_hash"`
 	Time      int64      `json:"timestamp_ms"`
-	Hashes    []hexBytes `json:"hashes"`
+	Hashes    []HexBytes `json:"hashes"`
 }
 
 // api serves the routes of Potoroo that the benchmarks call, without the cost of JSON-RPC.
-type api struct {
-	*application
+type api[T Transfer] struct {
+	*Base[T]
+	app  Application
 	node *core.Environment
 }
 
-func (a api) serve(address string) error {
-	handlePost("/v1/client/broadcast_txs_sync", a.submitBatch)
-	handlePost("/v1/client/broadcast_tx_commit", a.submitAndWait)
-	handlePost("/v1/query/balance", a.getBalance)
-	handlePost("/v1/query/tx", a.getTransaction)
+func (a api[T]) serve(address string) error {
+	HandlePost("/v1/client/broadcast_txs_sync", a.submitBatch)
+	HandlePost("/v1/client/broadcast_tx_commit", a.submitAndWait)
+	HandlePost("/v1/query/tx", a.getTransaction)
 	http.HandleFunc("/v1/query/tx_hashes", a.listHashes)
 	http.HandleFunc("/v1/query/height", func(w http.ResponseWriter, _ *http.Request) {
-		respond(w, map[string]int64{"height": a.ledger.readHeight()})
+		respond(w, map[string]int64{"height": a.height.Load()})
 	})
 	return http.ListenAndServe(address, nil)
 }
 
-// handlePost responds with 404 if the handler returns nil.
-func handlePost[Request any](path string, handle func(Request) any) {
+// HandlePost responds with 404 if the handler returns nil.
+func HandlePost[Request any](path string, handle func(Request) any) {
 	http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 		var request Request
 		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
@@ -92,23 +92,23 @@ func respond(w http.ResponseWriter, response any) {
 	_ = json.NewEncoder(w).Encode(response)
 }
 
-func (a api) submitBatch(request submission[[]hexBytes]) any {
+func (a api[T]) submitBatch(request submission[[]HexBytes]) any {
 	transactions := make([][]byte, len(request.Bytes))
 	for i, bytes := range request.Bytes {
 		transactions[i] = bytes
 	}
 	answers := make([]answer, len(transactions))
-	for i, err := range a.mempool.submit(transactions) {
-		answers[i] = answerOf(potorooHash(transactions[i]), err)
+	for i, err := range a.app.Submit(transactions) {
+		answers[i] = answerOf(a.app.TrackingHash(transactions[i]), err)
 	}
 	return map[string]any{"results": answers}
 }
 
 // submitAndWait responds with CometBFT's hash, which getTransaction takes.
-func (a api) submitAndWait(request submission[hexBytes]) any {
+func (a api[T]) submitAndWait(request submission[HexBytes]) any {
 	id := sha256.Sum256(request.Bytes)
 	result := a.waiters.submitAndWait(id, request.Bytes)
-	if result.err == errCommitted {
+	if result.err == ErrCommitted {
 		result.committed, _ = a.node.TxIndexer.Get(id[:])
 	}
 	response := answerOf(id[:], result.err)
@@ -118,57 +118,42 @@ func (a api) submitAndWait(request submission[hexBytes]) any {
 	return response
 }
 
-func (a api) getBalance(request struct{ Address hexBytes }) any {
-	if len(request.Address) != len(address{}) {
-		return nil
-	}
-	return struct {
-		Balance uint64 `json:"balance"`
-	}{a.ledger.readBalance(address(request.Address))}
-}
-
-func (a api) getTransaction(request struct{ Hash hexBytes }) any {
+func (a api[T]) getTransaction(request struct{ Hash HexBytes }) any {
 	if result, _ := a.node.TxIndexer.Get(request.Hash); result != nil {
 		return render(result)
 	}
 	return nil
 }
 
-func (a api) listHashes(w http.ResponseWriter, r *http.Request) {
+func (a api[T]) listHashes(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	from, _ := strconv.ParseInt(query.Get("from"), 10, 64)
 	to, _ := strconv.ParseInt(query.Get("to"), 10, 64)
 	blocks := []block{}
-	for height := max(1, from); height <= min(to, a.ledger.readHeight()); height++ {
+	for height := max(1, from); height <= min(to, a.height.Load()); height++ {
 		meta, transactions := a.node.BlockStore.LoadBlockMeta(height), a.transactionsAt(height)
-		hashes := make([]hexBytes, len(transactions))
+		hashes := make([]HexBytes, len(transactions))
 		for i, transaction := range transactions {
-			hashes[i] = potorooHash(transaction)
+			hashes[i] = a.app.TrackingHash(transaction)
 		}
 		header := meta.Header
-		blocks = append(blocks, block{height, hexBytes(meta.BlockID.Hash), hexBytes(header.AppHash), header.Time.UnixMilli(), hashes})
+		blocks = append(blocks, block{height, HexBytes(meta.BlockID.Hash), HexBytes(header.AppHash), header.Time.UnixMilli(), hashes})
 	}
 	respond(w, blocks)
 }
 
-func (a api) transactionsAt(height int64) types.Txs {
+func (a api[T]) transactionsAt(height int64) types.Txs {
 	if transactions, isRecent := a.recent.Load(height); isRecent {
 		return transactions.(types.Txs)
 	}
 	return a.node.BlockStore.LoadBlock(height).Txs
 }
 
-// potorooHash is the hash by which the load generator tracks a batch's transfers.
-func potorooHash(transaction []byte) hexBytes {
-	sum := sha3.Sum256(transaction)
-	return sum[:]
-}
-
-func answerOf(hash hexBytes, err error) answer {
+func answerOf(hash HexBytes, err error) answer {
 	if err == nil {
 		return answer{Hash: hash}
 	}
-	return answer{Code: cmp.Or(codes[err], codeRefused), Hash: hash, Message: err.Error()}
+	return answer{Code: cmp.Or(codes[err], CodeRefused), Hash: hash, Message: err.Error()}
 }
 
 func render(r *abci.TxResult) *committedTx {

@@ -1,4 +1,4 @@
-package main
+package validator
 
 import (
 	"fmt"
@@ -30,7 +30,7 @@ func configure(home string, addresses []string, number int) *config.Config {
 	return c
 }
 
-// tune applies the settings that README.md lists. They minimize the CPU time of a saturated node.
+// tune applies the settings that ../README.md lists. They minimize the CPU time of a saturated node.
 func tune(c *config.Config) {
 	// A higher value only takes more memory.
 	debug.SetGCPercent(200)
@@ -60,8 +60,8 @@ func tuneForLatency(c *config.Config) {
 	c.Mempool.ReapInterval = time.Microsecond
 }
 
-// openDatabase opens Pebble. With its defaults, which CometBFT's configuration cannot change, it compacts after every full block.
-func openDatabase(context *config.DBContext) (db.DB, error) {
+// OpenDatabase opens Pebble. With its defaults, which CometBFT's configuration cannot change, it compacts after every full block.
+func OpenDatabase(context *config.DBContext) (db.DB, error) {
 	options := &pebble.Options{MemTableSize: 16 << 20, L0CompactionThreshold: 8, L0StopWritesThreshold: 64, LBaseMaxBytes: 512 << 20}
 	if context.ID == "tx_index" {
 		options.MemTableSize = 32 << 20

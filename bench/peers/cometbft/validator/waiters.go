@@ -1,4 +1,4 @@
-package main
+package validator
 
 import (
 	"crypto/sha256"
@@ -19,11 +19,11 @@ const (
 // matches every transaction against every query, which takes quadratic time.
 type waiters struct {
 	sync.Mutex
-	mempool    *mempool
+	submit     func(transactions [][]byte) []error
 	gatherTime time.Duration
 	gathered   [][]byte
 	// Of several requests for one transaction, the latest is notified.
-	byID map[hash]chan outcome
+	byID map[Hash]chan outcome
 }
 
 // outcome is empty if the wait timed out.
@@ -32,7 +32,7 @@ type outcome struct {
 	err       error
 }
 
-func (w *waiters) submitAndWait(id hash, transaction []byte) outcome {
+func (w *waiters) submitAndWait(id Hash, transaction []byte) outcome {
 	done := make(chan outcome, 1)
 	w.Lock()
 	w.byID[id] = done
@@ -58,11 +58,11 @@ func (w *waiters) submitGathered() {
 	transactions := w.gathered
 	w.gathered = nil
 	w.Unlock()
-	errs := w.mempool.submit(transactions)
+	errs := w.submit(transactions)
 	w.Lock()
 	defer w.Unlock()
 	for i, err := range errs {
-		if err == nil || err == errPending {
+		if err == nil || err == ErrPending {
 			continue
 		}
 		if done := w.take(sha256.Sum256(transactions[i])); done != nil {
@@ -71,17 +71,17 @@ func (w *waiters) submitGathered() {
 	}
 }
 
-func (w *waiters) notify(height int64, transfers []*transfer, results []*abci.ExecTxResult) {
+func notify[T Transfer](w *waiters, height int64, transfers []T, results []*abci.ExecTxResult) {
 	w.Lock()
 	defer w.Unlock()
 	for i, t := range transfers {
-		if done := w.take(t.id); done != nil {
-			done <- outcome{committed: &abci.TxResult{Height: height, Index: uint32(i), Tx: t.bytes, Result: *results[i]}}
+		if done := w.take(t.ID()); done != nil {
+			done <- outcome{committed: &abci.TxResult{Height: height, Index: uint32(i), Tx: t.Bytes(), Result: *results[i]}}
 		}
 	}
 }
 
-func (w *waiters) take(id hash) chan outcome {
+func (w *waiters) take(id Hash) chan outcome {
 	done := w.byID[id]
 	delete(w.byID, id)
 	return done
