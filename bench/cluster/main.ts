@@ -21,13 +21,14 @@ import {
   measureWallets,
   SHORT_INTERVAL,
 } from './comparison/saturation.ts';
-import { MERGE_CYCLE_SECONDS, parseSeconds } from './comparison/schedule.ts';
+import { MERGE_CYCLE_SECONDS, parseSeconds, scalePending } from './comparison/schedule.ts';
 import { measureSerialTime, type SerialTime } from './comparison/serial.ts';
 import { type Contender, type Settings, type Turn, withContenders } from './comparison/turns.ts';
 import { groupRows, medianRows } from './median.ts';
 import type { NetworkPlan } from './network.ts';
+import { freeze } from './process.ts';
 import { computeRatios } from './ratios.ts';
-import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from './systems.ts';
+import { BASELINE, COSMOS_SDK, chooseSystems, PEERS, planRuns, protocolVersions, SYSTEM_OPTIONS } from './systems.ts';
 import { formatProfile, type Row, tabulateRows } from './table.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
@@ -74,15 +75,16 @@ const WARM: Chain = {
   workloads: [{ name: 'warm-idle', measure: measureWarmIdle, seconds: 24 }],
   entries: QUICK_BLOCKS,
 };
+const CATCH_UP: Chain = { workloads: [{ name: 'catch-up', measure: measureCatchUp }], ...CATCH_UP_CHAIN };
 const USUAL = [COLD, QUIET, LOADED, ALONE, WARM];
 /** These run once, whatever `--runs` is. */
 const SINGLE: readonly Chain[] = [
   { workloads: [{ name: 'busy', measure: measureBusy }], isLoaded: true },
   { workloads: [{ name: 'sustained', measure: measureSustained }], isLoaded: true },
-  { workloads: [{ name: 'catch-up', measure: measureCatchUp }], ...CATCH_UP_CHAIN },
+  CATCH_UP,
 ];
 const PENDING = [SATURATION_OPTIONS.pending, AMPLE_PENDING];
-/** Room for the load, whose connections must outlast a freeze. The CometBFT application has no such limits. */
+/** Room for the load, whose connections must outlast a freeze. The peers have no such limits. */
 const RPC_LIMITS = {
   // Wallets count as commit waiters, which get half of the open files that this leaves. So it must stay small.
   max_connections: 1_000,
@@ -97,8 +99,9 @@ const namesOf = (chains: readonly Chain[]): string[] =>
   chains.flatMap(({ workloads }) => workloads.map(({ name }) => name));
 const flags = parseOptions({
   /** Comma-separated workloads. */
-  only: namesOf(USUAL).join(),
+  only: namesOf([...USUAL, CATCH_UP]).join(),
   ...SYSTEM_OPTIONS,
+  systems: `${SYSTEM_OPTIONS.systems},cosmos-sdk`,
   /** A built checkout, which runs as a system of its own. */
   baseline: undefined,
   /** Comma-separated features, with which Potoroo runs as another system. */
@@ -124,12 +127,23 @@ const givenInterval =
   flags.interval === undefined ? {} : { block_interval_ms: wholeNumber('interval', flags.interval) };
 const isWanted = (name: string): boolean => wanted.includes(name);
 const isSustained = wanted.join() === 'sustained';
-const systems = chooseSystems(flags);
-const { isComplete, runCount } = planRuns(flags, systems, isSustained || namesOf([COLD, LOADED]).every(isWanted));
+const systems = chooseSystems(flags, wanted);
+const takesPart = (system: string, name: string): boolean => systems.get(system)!.workloads?.includes(name) ?? true;
+const hasPublishedRows = systems.has(COSMOS_SDK) && namesOf([COLD, LOADED, CATCH_UP]).every(isWanted);
+const { isComplete, runCount } = planRuns(flags, systems, isSustained || hasPublishedRows);
+const withWallets = [...systems.keys()].filter((system) => takesPart(system, 'wallets')).length;
 // This process keeps the connections to all systems open.
-if (isWanted('wallets') && systems.size * flags.wallets + SPARE_FILES > openFileLimit()) {
+if (isWanted('wallets') && withWallets * flags.wallets + SPARE_FILES > openFileLimit()) {
   throw new UsageError(
-    `Too few open files for ${systems.size} × ${flags.wallets} wallets. Raise \`ulimit -n\`, or lower --wallets.`,
+    `Too few open files for ${withWallets} × ${flags.wallets} wallets. Raise \`ulimit -n\`, or lower --wallets.`,
+  );
+}
+// The SDK's sequence numbers need an account's transfer to be committed on every node before its next one is sent.
+const sdkShare = systems.get(COSMOS_SDK)?.pendingShare;
+const leastAccounts = sdkShare === undefined ? 0 : 2 * Math.max(...scalePending(pending, sdkShare));
+if (flags.accounts < leastAccounts) {
+  throw new UsageError(
+    `The Cosmos SDK needs at least ${leastAccounts} accounts. Raise --accounts, lower --pending, or add --systems ${SYSTEM_OPTIONS.systems}.`,
   );
 }
 const workload = new Workload(flags.accounts, Math.min(...protocolVersions(flags)));
@@ -142,7 +156,7 @@ async function measureChain({ workloads, isLoaded, ...plan }: Chain): Promise<vo
   if (chosen.length === 0) return;
   const entries = { ...plan.entries, ...(isLoaded && givenInterval) };
   await withContenders(
-    [...systems],
+    [...systems].filter(([system]) => chosen.some(({ name }) => takesPart(system, name))),
     { ...plan, workload, entries, config: { ...plan.config, rpc: { ...RPC_LIMITS, ...plan.config?.rpc } } },
     async (contenders) => {
       for (const { name, measure, seconds = MERGE_CYCLE_SECONDS, warmUpShare = 1 } of chosen) {
@@ -155,7 +169,9 @@ async function measureChain({ workloads, isLoaded, ...plan }: Chain): Promise<vo
           warmUp,
           seconds: givenSeconds.get(name) ?? seconds,
         };
-        const measured = await measure(contenders, settings);
+        const present = contenders.filter(({ system }) => takesPart(system, name));
+        for (const one of contenders) if (!present.includes(one)) freeze(one.network.processes);
+        const measured = await measure(present, settings);
         const rows = groupRows(measured).map(poolTurns);
         runs.push(...rows);
         turns.push(...measured.map(({ threads: _threads, validators: _validators, ...totals }) => totals));
@@ -198,6 +214,6 @@ for (let run = 1; run <= runCount && namesOf(USUAL).some(isWanted); run++) {
 }
 for (const chain of SINGLE) await measureChain(chain);
 for (const [name, system] of isWanted('serial') ? systems : []) {
-  if (name !== BASELINE) serial.push(await measureSerialTime(name, system, workload));
+  if (!PEERS.includes(name)) serial.push(await measureSerialTime(name, system, workload));
 }
 report();

@@ -6,7 +6,7 @@ import { parseGenesisFile } from '#config/genesis-file.ts';
 import { writeConfig } from '#config/home.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import type { NodeConfigInput } from '#config/schema.ts';
-import type { WorkloadPlan } from '#load/generator/plan.ts';
+import type { TransferSupply, WorkloadPlan } from '#load/generator/plan.ts';
 import { type LocalnetLayout, localnetLayout } from '#local-network/files.ts';
 import { prepareNetwork } from '#local-network/setup/network.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
@@ -51,6 +51,8 @@ export interface Network {
   /** What the load generator needs to sign transfers itself. */
   readonly signer: WorkloadPlan;
   readonly blockIntervalMs: number;
+  /** The workload's transfers from the first on, in the format of the system. */
+  supply(): TransferSupply;
 }
 
 /** Starts a new chain, calls `use` once every validator has a block, and removes it afterwards or on a signal. */
@@ -69,7 +71,8 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
     const validators = sites.map((site) => plan.system(site, sites));
     for (const validator of validators) processes.push(validator.start(plan.tuning));
     await Promise.all(validators.map(({ url }) => reachHeight(url, 1, processes, START_MS)));
-    const result = await use({ validators, sites, processes, ...chain });
+    const supply = (): TransferSupply => plan.workload.supply(0, plan.system.createEncoder?.(plan.workload));
+    const result = await use({ validators, sites, processes, supply, ...chain });
     for (const one of processes) one.assertRunning();
     return result;
   } finally {
@@ -106,7 +109,7 @@ export function reachHeight(
 async function createHomes(
   layout: LocalnetLayout,
   plan: NetworkPlan,
-): Promise<Omit<Network, 'validators' | 'processes'>> {
+): Promise<Omit<Network, 'validators' | 'processes' | 'supply'>> {
   // CometBFT has no equivalent of relays.
   const { nodes } = await prepareNetwork(layout, {
     validators: plan.validators ?? VALIDATORS,

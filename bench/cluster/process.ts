@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { RunningProcess } from '#test/support/running-command.ts';
 import { ProcessTable, unlessGone } from '../support/processes.ts';
 
-/** A validator of either system stops within a few seconds. */
+/** A validator of any system stops within a few seconds. */
 const STOP_MS = 10_000;
 
 const thaws = new WeakMap<RunningProcess, () => void>();

@@ -53,3 +53,19 @@ test('a row that met a ceiling has no ratio, and the others keep their columns',
   assert.match(text, /\| alone \| – \| 1\.50 \| – \|/);
   assert.doesNotMatch(text, /saturated/);
 });
+
+test('the Cosmos SDK follows CometBFT, and has no ratio in a measurement that it left out', () => {
+  const rows = [
+    { measurement: 'saturated', system: 'new', value: 8 },
+    { measurement: 'saturated', system: 'CometBFT', value: 4 },
+    { measurement: 'saturated', system: 'Cosmos SDK', value: 1 },
+    { measurement: 'wallets', system: 'new', value: 3 },
+    { measurement: 'wallets', system: 'CometBFT', value: 2 },
+  ];
+  const text = formatRatios(
+    rows,
+    ['saturated', 'wallets'].map((name) => [name, name, ({ value }) => value]),
+  );
+  assert.match(text, /\| Figure \| new ÷ CometBFT \| new ÷ Cosmos SDK \|\n/);
+  assert.match(text, /\| saturated \| 2\.00 \| 8\.00 \|\n\| wallets \| 1\.50 \| – \|/);
+});

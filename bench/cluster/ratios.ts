@@ -1,7 +1,7 @@
 import { mean, sum } from '../support/sums.ts';
 import { table } from '../support/table.ts';
 import { isCeiling } from './comparison/limit.ts';
-import { BASELINE } from './systems.ts';
+import { PEERS } from './systems.ts';
 import type { Row } from './table.ts';
 
 type Named = Pick<Row, 'measurement' | 'system' | 'limit'>;
@@ -25,8 +25,8 @@ interface Spread {
 }
 
 /**
- * Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others. A row that met a
- * ceiling has no ratio, because it measured the ceiling.
+ * Each runtime's figures divided by each peer's, and the first runtime's divided by those of the others. A row that met a
+ * ceiling has no ratio, because it measured the ceiling. Nor has a measurement that one of the two left out.
  * @param turns what the rows are made of. The nth turns of the systems in a measurement form a round
  */
 export function computeRatios<R extends Named>(
@@ -35,15 +35,17 @@ export function computeRatios<R extends Named>(
   turns: readonly R[],
 ): Ratio[] {
   const names = [...new Set(rows.map(({ system }) => system))];
-  const runtimes = names.filter((system) => system !== BASELINE);
+  const runtimes = names.filter((system) => !PEERS.includes(system));
+  const peers = PEERS.filter((peer) => names.includes(peer));
   const pairs = [
-    ...(names.includes(BASELINE) ? runtimes : []).map((one) => [one, BASELINE, `${one} ÷ ${BASELINE}`] as const),
+    ...peers.flatMap((peer) => runtimes.map((one) => [one, peer, `${one} ÷ ${peer}`] as const)),
     ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `${runtimes[0]} ÷ ${one}`] as const),
   ];
   return headlines.flatMap(([figure, measurement, value]) =>
     pairs.flatMap(([one, other, systems]) => {
       const isCompared = (row: R): boolean => row.measurement === measurement && [one, other].includes(row.system);
-      if (rows.some((row) => isCompared(row) && isCeiling(row.limit))) return [];
+      const compared = rows.filter(isCompared);
+      if (compared.length < 2 || compared.some(({ limit }) => isCeiling(limit))) return [];
       const divide = (all: readonly R[]): number[] => {
         const valuesOf = (system: string): number[] =>
           all

@@ -4,10 +4,20 @@ import { FEATURES, LATEST_VERSION } from '#chain/governance/versions.ts';
 import { goProgram } from '../support/go-program.ts';
 import { ROOT } from '../support/measure.ts';
 import { choices, UsageError, versionOfCheckout, wholeNumber } from '../support/options.ts';
+import { createCosmosEncoder } from './cosmos-transfer.ts';
 import { VALIDATORS } from './network.ts';
-import { type Build, cometBft, potoroo, type System } from './validator.ts';
+import { type Build, onCometBft, potoroo, type System } from './validator.ts';
 
 export const BASELINE = 'CometBFT';
+export const COSMOS_SDK = 'Cosmos SDK';
+/** The systems that are not Potoroo. */
+export const PEERS: readonly string[] = [BASELINE, COSMOS_SDK];
+
+const SDK_TRAITS = {
+  workloads: ['idle', 'light', 'quiet', 'saturated'],
+  pendingShare: 1 / 8,
+  createEncoder: createCosmosEncoder,
+};
 
 /** The options that choose what a benchmark compares. bench/cluster/README.md describes them. */
 export const SYSTEM_OPTIONS = {
@@ -17,16 +27,22 @@ export const SYSTEM_OPTIONS = {
   'protocol-version': String(LATEST_VERSION),
 };
 
-/** Potoroo on each runtime and protocol version, with `--features`, the build of `--baseline`, and CometBFT if it is available, by name. */
-export function chooseSystems(flags: {
-  systems: string;
-  node: string;
-  builds: string | undefined;
-  baseline?: string | undefined;
-  features?: string | undefined;
-  'protocol-version': string;
-}): Map<string, System> {
-  const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
+/**
+ * Potoroo on each runtime and protocol version, with `--features`, the build of `--baseline`, and the available peers, by name.
+ * @param workloads the chosen ones of `cluster`. No other benchmark can run the Cosmos SDK
+ */
+export function chooseSystems(
+  flags: {
+    systems: string;
+    node: string;
+    builds: string | undefined;
+    baseline?: string | undefined;
+    features?: string | undefined;
+    'protocol-version': string;
+  },
+  workloads?: readonly string[],
+): Map<string, System> {
+  const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft', ...(workloads ? ['cosmos-sdk'] : [])]);
   const protocols = protocolVersions(flags);
   const systems = new Map<string, System>();
   for (const node of wanted.includes('potoroo') ? flags.node.split(',') : []) {
@@ -49,7 +65,10 @@ export function chooseSystems(flags: {
     systems.set(`Baseline ${build.release} on Node.js ${build.version}`, system);
   }
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE, 'pebbledb') : null;
-  if (program !== null) systems.set(BASELINE, cometBft(program));
+  if (program !== null) systems.set(BASELINE, onCometBft(BASELINE, program));
+  const isSdkNeeded = wanted.includes('cosmos-sdk') && SDK_TRAITS.workloads.some((name) => workloads?.includes(name));
+  const sdk = isSdkNeeded ? goProgram('cosmos-sdk', COSMOS_SDK, 'pebbledb') : null;
+  if (sdk !== null) systems.set(COSMOS_SDK, Object.assign(onCometBft(COSMOS_SDK, sdk), SDK_TRAITS));
   return systems;
 }
 

@@ -8,6 +8,7 @@ import type { RunningProcess } from '#test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';
 import { startTethered } from './process.ts';
+import type { TransferEncoder, Workload } from './workload.ts';
 
 /** The machine, or the network namespace, of one validator. */
 export interface Host {
@@ -32,7 +33,7 @@ export interface Site extends Pick<NodeStatus, 'number' | 'home' | 'log'>, Pick<
  */
 export type Tuning = 'hurry' | 'on-demand';
 
-/** A local validator of either system. Both accept the requests of Potoroo's load generator at their URL. */
+/** A local validator of any system. All accept the requests of Potoroo's load generator at their URL. */
 export interface Validator {
   /** Validators with the same name run the same code. */
   readonly name: string;
@@ -60,6 +61,12 @@ export interface System {
   readonly protocolVersion?: number;
   /** Those that its genesis file turns on. */
   readonly features?: readonly string[];
+  /** The workloads of `cluster` in which it takes part. The default is all. */
+  readonly workloads?: readonly string[];
+  /** Scales the default values of `--pending`, so that a slow system can commit them within a turn. */
+  readonly pendingShare?: number;
+  /** The default writes Potoroo's transfers. */
+  readonly createEncoder?: (workload: Workload) => TransferEncoder;
 }
 
 /** A built checkout, and the Node.js binary that runs it. */
@@ -94,15 +101,15 @@ export function potoroo(builds: readonly Build[]): System {
   };
 }
 
-/** @param program built from bench/peers/cometbft */
-export function cometBft(program: string): System {
+/** @param program an application in bench/peers that runs in one process with CometBFT */
+export function onCometBft(name: string, program: string): System {
   return ({ number, home, log, rpc, enter }, all) => {
-    const own = `${home}-cometbft`;
+    const own = `${home}-${basename(program)}`;
     const paths = ['-home', own, '-genesis', homeLayout(home).genesis];
     const addresses = ['-p2p', all.map(({ p2p }) => p2p).join(), '-http', rpc];
     const command = [...enter, program, ...paths, '-number', `${number}`, ...addresses];
     return {
-      name: 'CometBFT',
+      name,
       url: `http://${rpc}`,
       start: (tuning) => startTethered(tuning === undefined ? command : [...command, `-${tuning}`], log),
       wipe: () => rmSync(own, { recursive: true }),

@@ -24,6 +24,14 @@ export const SATURATION_OPTIONS = {
   pending: 8_000,
 };
 
+/** Writes transfers in the format of one system. */
+export interface TransferEncoder {
+  /** Returns the bytes to sign, which the next call overwrites. */
+  fill(transfer: { index: number; height: bigint; sender: number; recipient: number }): Buffer;
+  /** Completes the transfer of the last `fill`. */
+  seal(publicKey: Uint8Array, signature: Uint8Array): SignedTransaction;
+}
+
 /**
  * Accounts that send transfers in turn, each time to a random one.
  *
@@ -37,43 +45,48 @@ export class Workload {
   readonly #points: Buffer;
   readonly #addresses: Buffer;
   readonly #hasMaxFee: boolean;
+  /** What Ed25519 hashes: R, the public key and the signed bytes. Each transfer overwrites it, and the signature. */
+  #challenge = Buffer.alloc(0);
+  readonly #signature = Buffer.alloc(2 * POINT_BYTES);
 
   constructor(accounts: number, protocolVersion: number = LATEST_VERSION) {
     this.#hasMaxFee = hasRule(protocolVersion, 'memoAndMaxFee');
     this.accounts = accounts;
     this.#points = multiplesOfBase(2 * accounts);
-    this.#addresses = Buffer.concat(Array.from({ length: accounts }, (_, at) => addressOf(this.#point(2 * at))));
+    this.#addresses = Buffer.concat(Array.from({ length: accounts }, (_, at) => addressOf(this.publicKey(at))));
   }
 
   address(account: number): Buffer {
     return this.#addresses.subarray(account * ADDRESS_BYTES, (account + 1) * ADDRESS_BYTES);
   }
 
-  /** The transfers in order, from the given index. Every new chain gets the same senders and recipients. */
-  supply(first = 0): TransferSupply {
-    let index = first;
-    let template = templateAt(0n, this.#hasMaxFee);
-    return {
-      next: (height) => {
-        if (template.height !== height) template = templateAt(height, this.#hasMaxFee);
-        return this.#sign(index++, template);
-      },
-    };
+  publicKey(account: number): Buffer {
+    return this.#point(2 * account);
   }
 
-  #sign(index: number, { transfer, challenge, signature }: Template): SignedTransaction {
+  /** The transfers in order, from the given index. Every new chain gets the same senders and recipients. */
+  supply(first = 0, encoder: TransferEncoder = potorooEncoder(this, this.#hasMaxFee)): TransferSupply {
+    let index = first;
+    return { next: (height) => this.#sign(index++, height, encoder) };
+  }
+
+  #sign(index: number, height: bigint, encoder: TransferEncoder): SignedTransaction {
     const sender = index % this.accounts;
-    const [publicKey, r] = [this.#point(2 * sender), this.#point(2 * sender + 1)];
-    const [to, nonce] = [this.address(scramble(index) % this.accounts), String(index).padStart(NONCE_CHARACTERS, '0')];
+    const [publicKey, r] = [this.publicKey(sender), this.#point(2 * sender + 1)];
+    const signed = encoder.fill({ index, height, sender, recipient: scramble(index) % this.accounts });
+    if (this.#challenge.length !== 2 * POINT_BYTES + signed.length) {
+      this.#challenge = Buffer.alloc(2 * POINT_BYTES + signed.length);
+    }
+    const [challenge, signature] = [this.#challenge, this.#signature];
     challenge.set(r);
     challenge.set(publicKey, POINT_BYTES);
-    challenge.set(transfer.fill(this.address(sender), to, nonce), 2 * POINT_BYTES);
+    challenge.set(signed, 2 * POINT_BYTES);
     const k = BigInt(`0x${Buffer.from(hash('sha512', challenge), 'hex').reverse().toString('hex')}`);
     const secret = BigInt(2 * sender + 1);
     const s = (secret + 1n + k * secret) % ed25519.Point.Fn.ORDER;
     signature.set(r);
     signature.set(Buffer.from(s.toString(16).padStart(64, '0'), 'hex').reverse(), POINT_BYTES);
-    return transfer.seal(publicKey, signature);
+    return encoder.seal(publicKey, signature);
   }
 
   #point(index: number): Buffer {
@@ -81,20 +94,19 @@ export class Workload {
   }
 }
 
-/** The buffers that each transfer of one height overwrites. */
-interface Template {
-  readonly height: bigint;
-  readonly transfer: TransferTemplate;
-  /** What Ed25519 hashes: R, the public key and the signed bytes. */
-  readonly challenge: Buffer;
-  readonly signature: Buffer;
-}
-
-function templateAt(height: bigint, hasMaxFee: boolean): Template {
+function potorooEncoder(workload: Workload, hasMaxFee: boolean): TransferEncoder {
   const limit = hasMaxFee && { maxFee: MAX_FEE };
-  const transfer = new TransferTemplate({ networkId: NETWORK_ID, validUntilHeight: height + VALID_BLOCKS, ...limit });
-  const challenge = Buffer.alloc(2 * POINT_BYTES + transfer.signedLength);
-  return { height, transfer, challenge, signature: Buffer.alloc(2 * POINT_BYTES) };
+  const templateAt = (height: bigint): TransferTemplate =>
+    new TransferTemplate({ networkId: NETWORK_ID, validUntilHeight: height + VALID_BLOCKS, ...limit });
+  let [templateHeight, template] = [0n, templateAt(0n)];
+  return {
+    fill({ index, height, sender, recipient }) {
+      if (height !== templateHeight) [templateHeight, template] = [height, templateAt(height)];
+      const nonce = String(index).padStart(NONCE_CHARACTERS, '0');
+      return template.fill(workload.address(sender), workload.address(recipient), nonce);
+    },
+    seal: (publicKey, signature) => template.seal(publicKey, signature),
+  };
 }
 
 function multiplesOfBase(count: number): Buffer {

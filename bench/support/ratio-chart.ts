@@ -19,21 +19,26 @@ export interface RatioBar {
   readonly note: string;
 }
 
-export function renderRatioChart(caption: string, bars: readonly RatioBar[]): string {
+/** @param entries a string is the heading of the bars after it */
+export function renderRatioChart(caption: string, entries: readonly (RatioBar | string)[]): string {
+  const bars = entries.filter((entry) => typeof entry !== 'string');
   const logs = [0, ...bars.flatMap(({ ratio, marks }) => [ratio, ...marks].map(Math.log2))];
   const low = Math.floor(Math.min(...logs));
   const high = Math.max(low + 1, Math.ceil(Math.max(...logs)));
   const x = (ratio: number): number =>
     Math.round(LABELS + ((Math.log2(ratio) - low) / (high - low)) * (WIDTH - LABELS - NOTES));
-  const bottom = TOP + bars.length * ROW;
+  const bottom = TOP + entries.length * ROW;
   const grid = Array.from({ length: high - low + 1 }, (_, at) => low + at).map((power) => {
     const at = x(2 ** power);
     return `<path d="M${at} ${TOP - 6}V${bottom}" stroke="${power === 0 ? 'black' : '#dddddd'}"/>
 <text x="${at}" y="${TOP - 12}" text-anchor="middle">${power === 0 ? 'equal' : `${2 ** Math.abs(power)} ×`}</text>`;
   });
-  const rows = bars.map(({ label, ratio, verdict, marks, note }, at) => {
+  const rows = entries.map((entry, at) => {
     const y = TOP + at * ROW;
-    return `<text x="${LABELS - 12}" y="${y + 13}" text-anchor="end">${label}</text>
+    const place = `x="${LABELS - 12}" y="${y + 13}" text-anchor="end"`;
+    if (typeof entry === 'string') return `<text ${place} font-weight="bold">${entry}</text>`;
+    const { label, ratio, verdict, marks, note } = entry;
+    return `<text ${place}>${label}</text>
 <path d="M${x(1)} ${y}H${x(ratio)}v${BAR}H${x(1)}z" fill="${COLORS[verdict]}"/>
 <path d="${marks.map((mark) => `M${x(mark)} ${y + 3}v${BAR - 6}`).join('')}" stroke="black"/>
 <text x="${WIDTH - NOTES + 12}" y="${y + 13}">${note}</text>`;

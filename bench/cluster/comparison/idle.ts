@@ -28,7 +28,7 @@ export function measureIdle(contenders: readonly Contender[], settings: Settings
 }
 
 export function measureLight(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  const supplies = new Map(contenders.map(({ network }) => [network, settings.workload.supply()]));
+  const supplies = new Map(contenders.map(({ network }) => [network, network.supply()]));
   return measureWindows(contenders, 'light', settings, (network, use) =>
     withLightLoad(network, supplies.get(network)!, use),
   );
@@ -37,7 +37,7 @@ export function measureLight(contenders: readonly Contender[], settings: Setting
 /** V8 optimizes the code that runs once in a block only after many blocks. */
 export async function measureWarmIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
   const warm = ({ system, network }: Contender): Promise<void> =>
-    withLightLoad(network, settings.workload.supply(), async (driver) => {
+    withLightLoad(network, network.supply(), async (driver) => {
       const blocks = settings.warmUp * (system === BASELINE ? WARM_BLOCKS.cometBft : WARM_BLOCKS.potoroo);
       for (let height = 1; height <= blocks; height++) {
         await waitForEdge(`height ${height} of ${system}`, () => driver.height >= height);

@@ -3,7 +3,7 @@ import { type Bar, type Card, formatValue, type Line, type Point, type Tile } fr
 import { renderPage } from '#load/report/html.ts';
 import { capitalize } from '#web/text/format.ts';
 import { tabulateRatios } from '../ratios.ts';
-import { BASELINE } from '../systems.ts';
+import { COSMOS_SDK, PEERS } from '../systems.ts';
 import { coresOf, FIGURES, partsOf, type Row, tabulateRows } from '../table.ts';
 import { describeCeilings } from './limit.ts';
 import { COMPARED, RATIOS_NOTE, type Result } from './report.ts';
@@ -14,7 +14,8 @@ export function renderClusterPage({ rows, turns, ratios }: Result, setup: string
   const [lead = 'serial'] = measurements;
   const [name = 'CPU time'] = COMPARED[lead] ?? [];
   const [unit, value] = FIGURES[name];
-  const ends = select(rows, lead).filter((_, at, all) => at === 0 || at === all.length - 1);
+  const leading = select(rows, lead).filter(({ system }, at) => at === 0 || system !== COSMOS_SDK);
+  const ends = leading.filter((_, at, all) => at === 0 || at === all.length - 1);
   const values = ends.map((row) => `${formatValue(value(row), unit)} with ${row.system}`);
   const tiles = measurements.flatMap((measurement): Tile[] => {
     const found = ratios.find(({ figure }) => figure === `${measurement}, ${COMPARED[measurement]?.[0]}`);
@@ -60,7 +61,7 @@ function describe(rows: readonly Row[], turns: readonly Row[]): Card[] {
     const lines = linesOf(turns, 'line', (turn, at) => [at + 1, value(turn) ?? null]);
     return { title: `${capitalize(name)} in each round`, plot: { x: 'round', y, lines } };
   });
-  const bars = partsOf(first.system === BASELINE ? [] : [first]).map(
+  const bars = partsOf(PEERS.includes(first.system) ? [] : [first]).map(
     (part): Bar => [part, 100 * coresOf(first, part), 0],
   );
   const note = `${first.system}, all validators. 100 % is one core. The helpers compile code and collect garbage.`;

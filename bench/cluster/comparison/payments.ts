@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
 import { Connection } from '#load/generator/connection.ts';
+import type { TransferSupply } from '#load/generator/plan.ts';
 import { describeError, hasCommit } from '#load/generator/submitter.ts';
 import { percentile } from '#local-network/report.ts';
 import { mean } from '../../support/sums.ts';
 import { Tally } from '../tally.ts';
 import type { Refusals } from '../window.ts';
-import type { Workload } from '../workload.ts';
 
 const RETRY_MS = 50;
 const COMMIT_LIMIT_MS = 60_000;
@@ -31,13 +31,13 @@ export function summarizePayments(samples: readonly PaymentFigures['samples_ms']
 /** Sends one transfer at a time, and waits for its commit. */
 export class Payer {
   readonly #connections: Connection[];
-  readonly #supply: ReturnType<Workload['supply']>;
+  readonly #supply: TransferSupply;
   readonly #tally = new Tally();
   #height = 0n;
 
-  constructor(urls: readonly string[], workload: Workload) {
+  constructor(urls: readonly string[], supply: TransferSupply) {
     this.#connections = urls.map((url) => new Connection(url));
-    this.#supply = workload.supply();
+    this.#supply = supply;
   }
 
   /**

@@ -28,12 +28,9 @@ interface Round {
   readonly seed: bigint;
 }
 
-export async function measureQuiet(
-  contenders: readonly Contender[],
-  { workload, warmUp, seconds }: Settings,
-): Promise<Turn[]> {
+export async function measureQuiet(contenders: readonly Contender[], { warmUp, seconds }: Settings): Promise<Turn[]> {
   using stack = new DisposableStack();
-  const payers = contenders.map(({ network }) => stack.use(new Payer(urlsOf(network), workload)));
+  const payers = contenders.map(({ network }) => stack.use(new Payer(urlsOf(network), network.supply())));
   // The machine has room for all systems to warm up at once.
   await Promise.all(payers.map((payer) => warm(payer, warmUp)));
   const turns: Turn[] = [];

@@ -1,7 +1,7 @@
 import { formatValue } from '#load/report/content.ts';
 import { table } from '../../support/table.ts';
 import { formatRatios, type Headline, type Ratio } from '../ratios.ts';
-import { BASELINE } from '../systems.ts';
+import { PEERS } from '../systems.ts';
 import { FIGURES, formatValidators, type Row } from '../table.ts';
 import { describeCeilings } from './limit.ts';
 import { formatSerialTimes, type SerialTime } from './serial.ts';
@@ -21,6 +21,7 @@ export const COMPARED: Readonly<Record<string, readonly (keyof typeof FIGURES)[]
   busy: ['transfers'],
   'minutes 15 to 20': ['transfers', 'memory'],
   'catch-up': ['blocks', 'CPU time per block'],
+  'catch-up on full blocks': ['transfers', 'CPU time per transfer'],
 };
 
 const compared = Object.entries(COMPARED).flatMap(([measurement, names]) =>
@@ -50,7 +51,11 @@ export function formatReport({ rows, turns, serial }: Result, setup: string, has
   const systems = [...new Set(rows.map(({ system }) => system))];
   const figures = compared.flatMap(({ title, measurement, unit, value }) => {
     const own = rows.filter((row) => row.measurement === measurement);
-    return own.length === 0 ? [] : [[title, ...own.map((row) => formatValue(value(row), unit))]];
+    const cells = systems.map((name) => {
+      const row = own.find(({ system }) => system === name);
+      return formatValue(row && value(row), unit);
+    });
+    return own.length === 0 ? [] : [[title, ...cells]];
   });
   const sections = [
     `# Cluster\n\n${setup}\n${RATIOS_NOTE}\n\n${table(['Figure', ...systems], figures)}${formatRatios(rows, HEADLINES, turns)}`,
@@ -64,7 +69,7 @@ export function formatReport({ rows, turns, serial }: Result, setup: string, has
       formatSerialTimes(serial),
     );
   for (const { measurement, system, validators = [] } of hasBuilds ? rows : []) {
-    if (system !== BASELINE) add(`## ${measurement}`, formatValidators(validators));
+    if (!PEERS.includes(system)) add(`## ${measurement}`, formatValidators(validators));
   }
   return sections.join('\n');
 }

@@ -3,7 +3,7 @@ import { MAX_BATCH } from '#load/generator/submitter.ts';
 import { Driver } from '../driver.ts';
 import { endlessLoop, waitForEdge } from '../under-load.ts';
 import { deductUnindexed, measureDuring } from '../window.ts';
-import { choosePending, sendingSeconds, turnsWithMerge } from './schedule.ts';
+import { choosePending, scalePending, sendingSeconds, turnsWithMerge } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
 
 const FIRST_MINUTE = 'first minute';
@@ -73,9 +73,10 @@ export function measureWallets(contenders: readonly Contender[], settings: Setti
   return saturate(contenders, phases, (contender) => walletLoop(contender, settings));
 }
 
-function bulkLoop({ network }: Contender, { workload, pending }: Settings): ClosedLoop {
+function bulkLoop({ network, pendingShare }: Contender, { pending: values }: Settings): ClosedLoop {
+  const pending = scalePending(values, pendingShare);
   // All of them may be in flight at once, so that the number of requests never limits the rate.
-  const driver = new Driver(network, workload.supply(), { connections: Math.ceil(Math.max(...pending) / MAX_BATCH) });
+  const driver = new Driver(network, network.supply(), { connections: Math.ceil(Math.max(...pending) / MAX_BATCH) });
   const validator = network.validators[0]!;
   const diskBefore = validator.diskBytes();
   return {
@@ -85,8 +86,8 @@ function bulkLoop({ network }: Contender, { workload, pending }: Settings): Clos
   };
 }
 
-function walletLoop({ network }: Contender, { workload, wallets }: Settings): ClosedLoop {
-  const driver = new Driver(network, workload.supply(), { send: 'wallets', connections: wallets });
+function walletLoop({ network }: Contender, { wallets }: Settings): ClosedLoop {
+  const driver = new Driver(network, network.supply(), { send: 'wallets', connections: wallets });
   return { driver, choosePending: () => wallets };
 }
 

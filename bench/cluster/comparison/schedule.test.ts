@@ -4,6 +4,7 @@ import { seededRandom } from '#runtime/random.ts';
 import {
   choosePending,
   parseSeconds,
+  scalePending,
   sendingSeconds,
   splitIntoTurns,
   spreadEvenly,
@@ -50,6 +51,10 @@ test('neither the cold turn nor the measured turns change the choice', () => {
 
 test('a given pending applies to every turn', () => {
   assert.deepEqual(new Set(play([5], () => 1)), new Set([5]));
+});
+
+test('a slow system tries a share of the default values, but a given pending as it is', () => {
+  assert.deepEqual([scalePending([8, 24], 1 / 8), scalePending([8], 1 / 8)], [[1, 3], [8]]);
 });
 
 test('a row of a merge cycle goes on until a merge has ended in it, within a limit', () => {

@@ -41,6 +41,11 @@ export function sendingSeconds(turnSeconds: number, pending: number, rate: numbe
   return Math.max(turnSeconds / 2, turnSeconds - (rate === undefined ? 0 : pending / rate));
 }
 
+/** The values of `--pending` that a system tries. A single one applies to all systems. */
+export function scalePending(values: readonly number[], share: number): readonly number[] {
+  return values.length === 1 ? values : values.map((value) => share * value);
+}
+
 /**
  * The pending transfers of a system's next turn. After a cold first turn, it tries the candidates backwards and
  * forwards, so that a steady drift favors none. It then keeps the fastest.

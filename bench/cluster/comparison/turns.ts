@@ -22,6 +22,8 @@ export type Turn = Row & LoadMetrics;
 export interface Contender {
   readonly system: string;
   readonly network: Network;
+  /** That of its `System`. */
+  readonly pendingShare: number;
   /** Of its first validator, at the last `followIndex`. */
   index: IndexState;
 }
@@ -35,7 +37,12 @@ export function withContenders<T>(
   if (first === undefined) return use([]);
   const [name, system] = first;
   return withNetwork({ ...plan, system }, (network) => {
-    const contender = { system: name, network, index: { unindexed: 0, segments: null } };
+    const contender = {
+      system: name,
+      network,
+      pendingShare: system.pendingShare ?? 1,
+      index: { unindexed: 0, segments: null },
+    };
     freeze(network.processes);
     return withContenders(others, plan, (rest) => {
       thaw(network.processes);
