@@ -210,6 +210,12 @@ export const SCENARIOS: readonly Scenario[] = [
     full: ['--points', '30'],
   },
   {
+    name: 'sweep-joins',
+    summary: 'New nodes are killed as they import genesis or join from a snapshot, and recover',
+    command: ['test/crashes/kill-sweep/main.ts', '--joins', '--short'],
+    cpuSeconds: 45,
+  },
+  {
     name: 'sweep-broken',
     summary: 'The sweep catches a validator whose disk ignores fsync',
     command: ['test/crashes/kill-sweep/main.ts', '--broken'],

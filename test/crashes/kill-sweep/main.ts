@@ -1,4 +1,4 @@
-/** `npm run test:e2e -- sweep -- [--short | --points 200 --seed S] [--json] [--out FILE] [--broken] [--storage]` */
+/** `npm run test:e2e -- sweep -- [--short | --points 200 --seed S] [--json] [--out FILE] [--broken] [--storage | --joins]` */
 
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -8,8 +8,9 @@ import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { planKillPoints } from './plan.ts';
 import type { Point } from './point.ts';
 import { SHORT_SIGNING_PLAN, SHORT_STORAGE_PLAN } from './short-plans.ts';
+import { sweepJoins } from './storage/join-sweep.ts';
 import { planStoragePoints } from './storage/plan.ts';
-import { sweepStorage } from './storage/sweep.ts';
+import { type StorageResult, sweepStorage } from './storage/sweep.ts';
 import { brokenSweep, type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
 const POINTS = 200;
@@ -33,6 +34,8 @@ const { values: flags } = parseArgs({
     broken: { type: 'boolean', default: false },
     /** Kills in the journal, the commit, the indexer and pruning instead of signing. */
     storage: { type: 'boolean', default: false },
+    /** Kills new nodes as they import genesis or restore a snapshot. Its points are fixed. */
+    joins: { type: 'boolean', default: false },
   },
 });
 
@@ -53,6 +56,7 @@ function choosePlan(): readonly Point[] {
 }
 
 async function runSweep(options: SweepOptions) {
+  if (flags.joins) return sweepJoins(options);
   if (flags.storage) return sweepStorage(options, flags.broken);
   return flags.broken ? brokenSweep() : sweep(options, Number(flags['protocol-version']));
 }
@@ -64,7 +68,7 @@ async function run(): Promise<boolean> {
   const report = { date: new Date().toISOString().slice(0, 10), machine, ...(!flags.short && { seed }), ...result };
   if (flags.out !== undefined) writeFileSync(flags.out, `${JSON.stringify(report, null, 2)}\n`);
   process.stdout.write(`${JSON.stringify(report, null, flags.json ? 0 : 2)}\n`);
-  if ('faults' in result) return flags.broken ? result.lost > 0 : result.faults.length === 0;
+  if ('faults' in result) return flags.broken ? (result as StorageResult).lost > 0 : result.faults.length === 0;
   return 'caught' in result ? result.caught : isClean(result);
 }
 

@@ -13,10 +13,20 @@ export const SIGNING_TARGETS = [
 const JOURNAL_TARGETS = ['mempool', 'mempool.new', 'mempool.directory'] as const;
 /** The SQL of one kind of work. */
 const SQL_TARGETS = ['stage', 'commit', 'index', 'checkpoint', 'prune', 'import'] as const;
+/** The SQL with which a node gets its first state. `deferral` loads a genesis that is not stored. */
+export const JOIN_TARGETS = [
+  'genesis',
+  'genesis.commit',
+  'deferral',
+  'restore',
+  'restore.commit',
+  'addresses',
+  'delegators',
+] as const;
 export const STORAGE_TARGETS = [...JOURNAL_TARGETS, ...SQL_TARGETS] as const;
 
 export type JournalTarget = (typeof JOURNAL_TARGETS)[number];
-export type SqlTarget = (typeof SQL_TARGETS)[number];
+export type SqlTarget = (typeof SQL_TARGETS | typeof JOIN_TARGETS)[number];
 /** Where a kill point is. */
 export type Target = (typeof SIGNING_TARGETS)[number] | JournalTarget | SqlTarget;
 

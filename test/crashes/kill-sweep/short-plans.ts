@@ -33,6 +33,28 @@ export const SHORT_STORAGE_PLAN = toPoints([
   ['voting', 'prune', 'socketWrite', 'after', 'none', 8],
 ]);
 
+/** For each node of the join sweep. A kill before a commit leaves no chain, so the next start repeats the work. */
+export const JOIN_PLANS = {
+  importing: toPoints([
+    // The delegators, their positions, and then the balances.
+    ['start', 'genesis', 'socketWrite', 'after', 'none', 2],
+    ['start', 'genesis', 'socketWrite', 'after', 'none', 6],
+    ['start', 'genesis.commit', 'socketWrite', 'after', 'none', 1],
+    ['start', 'addresses', 'socketWrite', 'after', 'none', 2],
+    ['start', 'delegators', 'socketWrite', 'after', 'none', 1],
+  ]),
+  joining: toPoints([
+    ['start', 'deferral', 'socketWrite', 'after', 'none', 4],
+    ['start', 'restore', 'socketWrite', 'after', 'none', 2],
+    ['start', 'restore.commit', 'socketWrite', 'before', 'none', 1],
+    ['start', 'restore.commit', 'socketWrite', 'after', 'none', 1],
+  ]),
+  syncing: toPoints([
+    ['start', 'genesis', 'socketWrite', 'after', 'none', 2],
+    ['start', 'genesis.commit', 'socketWrite', 'after', 'none', 1],
+  ]),
+} as const;
+
 function toPoints(rows: readonly Row[]): readonly Point[] {
   return rows.map(([phase, target, call, moment, power, nth], index) => {
     return { id: index + 1, phase, target, call, moment, power, nth, part: 0.5 };

@@ -11,6 +11,11 @@ const WORK: readonly (readonly [SqlTarget, RegExp])[] = [
   ['checkpoint', /(insert into|update) "?checkpoint/],
   ['index', /(insert into|update|delete from) "?index_(segment|page)/],
   ['import', /^delete from journal/],
+  ['genesis', /^(truncate |copy ")state_value/],
+  ['deferral', /^savepoint empty/],
+  ['restore', /^insert into genesis/],
+  ['addresses', /insert into address select address from listed/],
+  ['delegators', /^create index concurrently delegator_height/],
 ];
 
 /** Follows the PostgreSQL messages that one connection sends. */
@@ -40,7 +45,7 @@ export class StatementReader {
     if (/^begin/i.test(text)) this.#open = null;
     else if (/^(commit|rollback)/i.test(text)) this.#open = undefined;
     else if (this.#open === null) this.#open = target;
-    return target;
+    return text === 'commit' && (target === 'genesis' || target === 'restore') ? `${target}.commit` : target;
   }
 }
 
