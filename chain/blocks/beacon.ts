@@ -14,7 +14,7 @@ import { blockHash, type Header } from './block.ts';
 const DOMAIN = 'potoroo/beacon/1';
 
 /** By proof. A block's beacon is needed several times, and deriving it takes two square roots. */
-const outputs = new WeakMap<Uint8Array, Uint8Array | null>();
+const outputs = new WeakMap<Uint8Array, Uint8Array>();
 
 /** Finds a validator's key by its hex address, as a ValidatorSet does. */
 export interface ValidatorKeys {
@@ -69,7 +69,9 @@ export function continuesBeacon(header: Header, parent: Header): boolean {
 }
 
 function outputOf(proof: Uint8Array): Uint8Array | null {
-  return outputs.getOrInsertComputed(proof, vrfOutput);
+  const output = outputs.get(proof) ?? vrfOutput(proof);
+  if (output !== null) outputs.set(proof, output);
+  return output;
 }
 
 function encodeInput({ networkId, height, previous }: BeaconInput): Uint8Array {
