@@ -52,6 +52,10 @@ export const JOIN_PLANS = {
   syncing: toPoints([
     ['start', 'genesis', 'socketWrite', 'after', 'none', 2],
     ['start', 'genesis.commit', 'socketWrite', 'after', 'none', 1],
+    // The node is far behind, so each of these commits a run of blocks.
+    ['start', 'commit', 'socketWrite', 'before', 'none', 1],
+    ['start', 'commit', 'socketWrite', 'torn', 'none', 1],
+    ['start', 'commit', 'socketWrite', 'after', 'none', 1],
   ]),
 } as const;
 
