@@ -41,6 +41,7 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
   'The database': {
     'persistence: DISK_FULL': 'The volume of the embedded server is almost full. The text gives the amount to free',
     'persistence: 53100': 'PostgreSQL cannot write, because its disk is full',
+    'database: CHAIN_MISSING': 'This new node expects a snapshot, and has not stored a state yet',
     'database: CODE': 'A request to the database failed with this code. Likewise `persistence: CODE`',
     'standby: LAGGING':
       'A host of `database.read_url` has been behind for 10 s. `standbys` in the response has the blocks that it lacks, and for how long',

@@ -7,7 +7,7 @@ test('the short sweeps have a point for every target', () => {
   const targetsOf = (plan: readonly Point[]) => new Set(plan.map(({ target }) => target));
   assert.deepEqual(targetsOf(SHORT_SIGNING_PLAN), new Set(SIGNING_TARGETS));
   assert.deepEqual(targetsOf(SHORT_STORAGE_PLAN), new Set(STORAGE_TARGETS));
-  assert.deepEqual(targetsOf(Object.values(JOIN_PLANS).flat()), new Set(JOIN_TARGETS));
+  assert.deepEqual(targetsOf(Object.values(JOIN_PLANS).flat()), new Set([...JOIN_TARGETS, 'commit']));
 });
 
 test('the safety record and the mempool journal are interrupted at their write and at their sync', () => {
