@@ -21,7 +21,7 @@ const PRODUCT = [
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
   /^examples\/(README\.md|[\w-]+\.(mjs|py|sql))$/,
   /^docs\/([\w/-]+\.md|reference\/[\w.-]+\.json|images\/[\w-]+\.png)$/,
-  /^bench\/((\w+\/)*README\.md|results\/[\w-]+\.(md|svg))$/,
+  /^bench\/(([\w-]+\/)*README\.md|results\/[\w-]+\.(md|svg))$/,
   /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|kubernetes\/[\w-]+\.yaml|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
