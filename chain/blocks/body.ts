@@ -1,5 +1,6 @@
 import { CodedError } from '#runtime/errors.ts';
 import { copyBytes, type Slices } from '#wasm/slices.ts';
+import { writeFieldHead } from '../encoding/field-head.ts';
 import { maxTransactionBytes } from '../encoding/size-limit.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 
@@ -21,7 +22,7 @@ export function fieldBytes(length: number): number {
 
 /** Writes the tag and length of a transaction. @returns the position of its bytes */
 export function writeTransactionHead(body: Body, at: number, length: number): number {
-  return writeHead(body, at, TRANSACTION_TAG, length);
+  return writeFieldHead(body, at, TRANSACTION_TAG, length);
 }
 
 export function encodeBody(transactions: readonly Uint8Array[]): Body {
@@ -55,7 +56,7 @@ export function splitBody(body: Body): Slices {
 /** The encoded block with this encoded header and body. */
 export function joinBlock(header: Uint8Array, body: Body): Uint8Array {
   const block = new Uint8Array(fieldBytes(header.length) + body.length);
-  block.set(header, writeHead(block, 0, HEADER_TAG, header.length));
+  block.set(header, writeFieldHead(block, 0, HEADER_TAG, header.length));
   block.set(body, block.length - body.length);
   return block;
 }
@@ -70,15 +71,6 @@ export function splitBlock(block: Uint8Array): { header: Uint8Array; body: Body 
 function lengthBytes(length: number): number {
   if (length < 0x80) return 1;
   return length < 0x4000 ? 2 : MAX_LENGTH_BYTES;
-}
-
-function writeHead(target: Uint8Array, start: number, tag: number, length: number): number {
-  let at = start;
-  let rest = length;
-  target[at++] = tag;
-  for (; rest >= 0x80; rest >>>= 7) target[at++] = (rest & 0x7f) | 0x80;
-  target[at++] = rest;
-  return at;
 }
 
 /** The length of a field that has this tag, is not empty, has the shortest varint and ends within `bytes`. */

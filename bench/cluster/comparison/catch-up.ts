@@ -1,5 +1,6 @@
 /** The workload of a wiped validator that fetches and executes a chain: first small blocks, and then full ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TransferSupply } from '#load/generator/plan.ts';
 import { MAX_BATCH } from '#load/generator/submitter.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import { withClient } from '#sdk/node/node-client.ts';
@@ -10,7 +11,6 @@ import { stopTethered } from '../process.ts';
 import { submit } from '../submit.ts';
 import { waitForEdge } from '../under-load.ts';
 import { measureDuring } from '../window.ts';
-import type { Workload } from '../workload.ts';
 import { AMPLE_PENDING } from './limit.ts';
 import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
 
@@ -24,8 +24,6 @@ const PEERS = 2;
 const ROUNDS = 3;
 const FEED_MS = 10;
 const LIMIT_MS = 600_000;
-
-type Supply = ReturnType<Workload['supply']>;
 
 /** Blocks come as fast as consensus allows, and there is no snapshot that would spare the validator its work. */
 export const CATCH_UP_CHAIN = {
@@ -51,15 +49,15 @@ export async function measureCatchUp(contenders: readonly Contender[], settings:
   return turns;
 }
 
-async function buildChain(network: Network, { workload, warmUp }: Settings): Promise<BuiltChain> {
-  const [supply, lastSmallHeight] = [workload.supply(), Math.ceil(SMALL_BLOCKS * warmUp)];
+async function buildChain(network: Network, { warmUp }: Settings): Promise<BuiltChain> {
+  const [supply, lastSmallHeight] = [network.supply(), Math.ceil(SMALL_BLOCKS * warmUp)];
   await addSmallBlocks(network, supply, lastSmallHeight);
   const full = await addFullBlocks(network, supply, BULK_TRANSFERS * warmUp);
   await restartPeers(network, full.lastFullHeight);
   return { lastSmallHeight, ...full };
 }
 
-function addSmallBlocks({ validators }: Network, supply: Supply, blocks: number): Promise<void> {
+function addSmallBlocks({ validators }: Network, supply: TransferSupply, blocks: number): Promise<void> {
   const endMs = performance.now() + LIMIT_MS;
   return withClient(validators[0]!.url, async (client) => {
     for (let height = 0, sent = 0; height < blocks; height = await latestHeight(client)) {
@@ -73,7 +71,7 @@ function addSmallBlocks({ validators }: Network, supply: Supply, blocks: number)
 
 async function addFullBlocks(
   network: Network,
-  supply: Supply,
+  supply: TransferSupply,
   least: number,
 ): Promise<Omit<BuiltChain, 'lastSmallHeight'>> {
   using driver = new Driver(network, supply, { connections: Math.ceil(AMPLE_PENDING / MAX_BATCH) });
